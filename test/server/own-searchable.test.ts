@@ -18,3 +18,17 @@ test("a follower's parts are exact only where the leader says that it has never 
     [true, true, false, false, false],
   );
 });
+
+test("a follower's parts are built again when the leader compacts", async () => {
+  const replica = (revision: string) => [{ topic: 'orders', partition: 0, isCompacted: true, revision }];
+  const metadata = { topic: () => ({ partitions: [{ leaderId: 2 }] }) };
+  const revisionWith = async (ofLeader: string) => {
+    const nodes = {
+      isOwn: () => false,
+      ownLoops: async () => [{ answer: replica('own') }],
+      ask: async () => ({ answer: replica(ofLeader) }),
+    };
+    return (await ownSearchable(null, metadata as never, nodes as never))[0]!.revision;
+  };
+  assert.notEqual(await revisionWith('before'), await revisionWith('after'));
+});

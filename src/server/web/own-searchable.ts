@@ -3,9 +3,8 @@ import type { SearchablePartition } from '../../web/api/index.ts';
 import type { ClusterQuestions } from './cluster-questions.ts';
 
 /**
- * The partitions that this node indexes: all, or those of one topic for a query. Consumers get what the leader's log has,
- * and a follower cannot tell from its own log or from today's `cleanup.policy` that the leader has never compacted. So
- * for a query, its parts are exact only if the leader says so.
+ * The partitions that this node indexes: all for the indexer, or those of one topic for a query. Parts hold what
+ * consumers get from the leader, and a follower's own log does not tell when that compacts.
  */
 export async function ownSearchable(
   topic: string | null,
@@ -13,19 +12,18 @@ export async function ownSearchable(
   nodes: Pick<ClusterQuestions, 'ask' | 'isOwn' | 'ownLoops'>,
 ): Promise<SearchablePartition[]> {
   const own = (await nodes.ownLoops('searchable', topic)).flatMap(({ answer }) => answer);
-  if (topic === null) return own;
-  const states = metadata.topic(topic)?.partitions ?? [];
-  const answers = new Map<number, Promise<ReadonlySet<number>>>();
-  const uncompactedAt = async (nodeId: number): Promise<ReadonlySet<number>> => {
-    const { answer = [] } = (await nodes.ask(nodeId, 'searchable', topic)) ?? {};
-    return new Set(answer.flatMap(({ partition, isCompacted }) => (isCompacted ? [] : partition)));
+  const nameOf = ({ topicId, partition }: SearchablePartition): string => `${topicId}-${partition}`;
+  const answers = new Map<number, Promise<ReadonlyMap<string, SearchablePartition>>>();
+  const askNode = async (nodeId: number): Promise<ReadonlyMap<string, SearchablePartition>> =>
+    new Map((await nodes.ask(nodeId, 'searchable', topic))?.answer.map((each) => [nameOf(each), each]));
+  const withLeader = async (each: SearchablePartition): Promise<SearchablePartition> => {
+    const leaderId = metadata.topic(each.topic)?.partitions[each.partition]?.leaderId ?? -1;
+    // The indexer needs the leader to learn of compactions, and a query to rule them out.
+    if (nodes.isOwn(leaderId) || each.isCompacted !== (topic === null)) return each;
+    if (leaderId >= 0 && !answers.has(leaderId)) answers.set(leaderId, askNode(leaderId));
+    const leader = (await answers.get(leaderId))?.get(nameOf(each));
+    if (each.isCompacted) return leader === undefined ? each : { ...each, revision: `follows ${leader.revision}` };
+    return leader?.isCompacted === false ? each : { ...each, isExact: false, isCompacted: true };
   };
-  return Promise.all(
-    own.map(async (each) => {
-      const leaderId = states[each.partition]?.leaderId ?? -1;
-      if (!each.isExact || each.isCompacted || nodes.isOwn(leaderId)) return each;
-      if (leaderId >= 0 && !answers.has(leaderId)) answers.set(leaderId, uncompactedAt(leaderId));
-      return (await answers.get(leaderId))?.has(each.partition) ? each : { ...each, isExact: false, isCompacted: true };
-    }),
-  );
+  return Promise.all(own.map(withLeader));
 }

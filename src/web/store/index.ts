@@ -21,7 +21,7 @@ export { DiskBudget } from './follower/disk-budget.ts';
 export { type LogPiece, type LogSource, logRecords } from './follower/log-records.ts';
 export type { HostMethods } from './follower/messages.ts';
 export { epochAt, hasDiverged, namesIn } from './parts/names.ts';
-export { DamagedStoreError, type Description, PartFile } from './parts/part-file.ts';
+export { DamagedStoreError, type Description, describePart, PartFile } from './parts/part-file.ts';
 export {
   type InvalidFile,
   type PartTools,
@@ -32,4 +32,5 @@ export {
 } from './parts/usable-parts.ts';
 export { BROKEN_JSON, headersJson, OPAQUE, whyUndecoded } from './rows/record-texts.ts';
 export { type IndexStatus, type Store, type StoreThread, sharedStore } from './store.ts';
-export { type Found, Words } from './words/words-reader.ts';
+export { type Found, MANY } from './words/lists.ts';
+export { Words, type WordTest } from './words/words-reader.ts';

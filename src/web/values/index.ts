@@ -7,6 +7,7 @@ export { headersOf, NO_HEADERS } from './headers.ts';
 export { keyText, keyWord, sortedJson } from './key-text.ts';
 export {
   askedValueWord,
+  COLOUR_MARK,
   compareScalars,
   compareTexts,
   DATE_MARK,

@@ -17,6 +17,8 @@ const NO_WORDS: readonly string[] = [];
 /** In a prefilter, these stand before a number or boolean, and for a date. No word contains them. */
 export const VALUE_MARK = '\u00a4';
 export const DATE_MARK = '\u00a7';
+/** The last word of a stored text that has a colour, whose letters and digits are in no word. */
+export const COLOUR_MARK = '\u00ac';
 
 /** Calls `visit` for each leaf in a decoded value. Decoders limit the depth. */
 export function eachLeaf(value: unknown, visit: (leaf: Leaf) => void): void {

@@ -119,3 +119,14 @@ test('a folder that cannot be listed is not taken for one without parts', async 
   symlinkSync(folder, folder);
   assert.throws(() => partsIn(folder), { code: 'ELOOP' });
 });
+
+test('a pattern finds whole values whose piece is in no word', async (t) => {
+  const notes = ['\x1b[31mfailed', `${'a'.repeat(300)}needle`, 'cafe\u0301 au lait', '2026-03-01T10:00:00Z', 'other'];
+  const { log } = await indexed(
+    t,
+    [...notes, 9_031].map((note) => ({ note })),
+  );
+  const patterns = { '*31m*': 1, '*needle': 1, 'cafe*': 1, '*03*': 2, '*ail*': 1, '*31': 1 };
+  for (const [note, count] of Object.entries(patterns))
+    assert.equal((await log.search({ query: { wildcard: { note } } })).findings.total, count, note);
+});

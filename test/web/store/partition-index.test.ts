@@ -183,6 +183,24 @@ test('records of a later epoch than the recovered log has do not show', async (t
   assert.deepEqual(await found(), [50, 10]);
 });
 
+test('a part that ends behind a recovered log of an earlier epoch does not answer', async (t) => {
+  const { log, index, append, found } = await indexed(t);
+  append(10);
+  log.facts = { epochs: [[5, 52]] };
+  await log.catchUp(index);
+  log.facts = { epochs: [[4, 50]], to: 55 };
+  assert.deepEqual(await found(), [50, 5]);
+});
+
+test('a batch that cannot be decoded is left to the scan, and later records are indexed', async (t) => {
+  const { log, index, append, found } = await indexed(t);
+  append(10);
+  log.unreadable = 53;
+  await log.catchUp(index);
+  assert.deepEqual(await found(), [59, 1]);
+  assert.equal(index.isBehind, false);
+});
+
 test('columns that lack a record of a new leader are built again', async (t) => {
   const { log, index, append, found } = await indexed(t);
   append(10);

@@ -4,7 +4,7 @@ import { crc32c } from '@node-rs/crc32';
 import { type Chunk, Texts, Words } from '../../../src/web/store/index.ts';
 import { Splitter } from '../../../src/web/store/words/splitter.ts';
 import { encodeWords } from '../../../src/web/store/words/words-writer.ts';
-import { Analyzer, DATE_MARK, dateOf, isText, wordsOfLeaf } from '../../../src/web/values/index.ts';
+import { Analyzer, COLOUR_MARK, DATE_MARK, dateOf, isText, wordsOfLeaf } from '../../../src/web/values/index.ts';
 import { firstSeed, seedCount } from '../../support/seeds.ts';
 import { Dice } from '../search/support/random-documents.ts';
 
@@ -57,7 +57,11 @@ for (let seed = firstSeed(); seed < firstSeed() + seedCount(2); seed++) {
         const count = splitter.split(bytes, 2, bytes.length - 2);
         assert.deepEqual(
           Array.from(splitter.found.subarray(0, count), (token) => splitter.tokens.texts.at(token)),
-          [...(isText(text) ? analyzer.tokens(text) : []), ...(dateOf(text) === undefined ? [] : [DATE_MARK])],
+          [
+            ...(isText(text) ? analyzer.tokens(text) : []),
+            ...(text.includes('\x1b') ? [COLOUR_MARK] : []),
+            ...(dateOf(text) === undefined ? [] : [DATE_MARK]),
+          ],
           `${analyzer.name}: ${JSON.stringify(text)}`,
         );
       }
@@ -81,7 +85,7 @@ for (let seed = firstSeed(); seed < firstSeed() + seedCount(2); seed++) {
       words: { at: 0, length: index.length, crc: crc32c(index), blocks: blockCount, filterCells },
     };
     const words = new Words(chunk as Chunk, ({ at, length, crc }) => {
-      assert.equal(crc32c(bytes.subarray(at, at + length)), crc);
+      if (crc !== undefined) assert.equal(crc32c(bytes.subarray(at, at + length)), crc);
       return bytes.subarray(at, at + length);
     });
     assert.ok(blockCount > 5);

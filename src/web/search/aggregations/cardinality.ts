@@ -1,5 +1,6 @@
 import { type Leaf, scalarOf } from '../../values/index.ts';
-import { groupRows } from '../table/groups.ts';
+import type { Rows } from '../table/rows.ts';
+import type { Vector } from '../table/vector.ts';
 import { type Aggregation, aggregation } from './aggregation.ts';
 import type { Entries } from './entries.ts';
 import type { ValueSource } from './source.ts';
@@ -16,17 +17,36 @@ interface Sample {
 /** Counts distinct values by adaptive sampling, which keeps a known share of all hashes. */
 export function cardinality(source: ValueSource, entries: Entries): Aggregation {
   const add = (state: Sample, hash: number): void => {
-    if (hash % 2 ** state.level !== 0 || state.hashes.has(hash)) return;
+    if (!isSampled(hash, state.level) || state.hashes.has(hash)) return;
     entries.take();
     state.hashes.add(hash);
     while (state.hashes.size > SAMPLE_MAX) {
       state.level++;
-      state.hashes = new Set([...state.hashes].filter((each) => each % 2 ** state.level === 0));
+      state.hashes = new Set([...state.hashes].filter((each) => isSampled(each, state.level)));
     }
   };
-  const addLeaf = (state: Sample, leaf: Leaf): void => {
+  const hashOfLeaf = (leaf: Leaf): number => {
     const value = source.dateOf(leaf) ?? scalarOf(leaf);
-    if (value !== undefined) add(state, hashOf(`${typeof value}${value}`));
+    return value === undefined ? Number.NaN : hashOf(`${typeof value}${value}`);
+  };
+  const addLeaf = (state: Sample, leaf: Leaf): void => {
+    const hash = hashOfLeaf(leaf);
+    if (!Number.isNaN(hash)) add(state, hash);
+  };
+  const addVector = (state: Sample, vector: Vector, rows: Rows): void => {
+    const hashes = vector.notes(source.field.isKeyword ? 'hashes of keywords' : 'hashes');
+    const { positions } = vector.valuesIn(rows);
+    const { codes } = vector.column;
+    // Each value of a dictionary is added only once.
+    const isAdded = new Uint8Array(codes === undefined ? 0 : hashes.length);
+    for (let index = 0; index < positions.length; index++) {
+      const position = positions[index]!;
+      const at = codes === undefined ? position : codes[position]!;
+      if (codes !== undefined && isAdded[at] === 1) continue;
+      if (codes !== undefined) isAdded[at] = 1;
+      if (hashes[at] === 0) hashes[at] = hashOfLeaf(vector.leaf(position));
+      if (!Number.isNaN(hashes[at])) add(state, hashes[at]!);
+    }
   };
   return aggregation<Sample>({
     start: () => ({ hashes: new Set(), level: 0 }),
@@ -35,19 +55,22 @@ export function cardinality(source: ValueSource, entries: Entries): Aggregation 
     },
     addRows(state, table, rows) {
       const vectors = source.vectors(table);
-      // Without a key, no groups are built, but each value of a dictionary is still visited only once.
-      if (vectors !== undefined) groupRows(vectors, rows, { ofLeaf: (leaf) => void addLeaf(state, leaf) });
+      for (const vector of vectors ?? []) addVector(state, vector, rows);
       return vectors !== undefined;
     },
     merge(into, from) {
       if (from.level > into.level) {
         into.level = from.level;
-        into.hashes = new Set([...into.hashes].filter((each) => each % 2 ** into.level === 0));
+        into.hashes = new Set([...into.hashes].filter((each) => isSampled(each, into.level)));
       }
       for (const hash of from.hashes) add(into, hash);
     },
     finish: ({ hashes, level }) => ({ value: hashes.size * 2 ** level }),
   });
+}
+
+function isSampled(hash: number, level: number): boolean {
+  return (hash & ((1 << level) - 1)) === 0;
 }
 
 /** 52 bits from two 32-bit hashes (FNV-1a and a multiplicative one, mixed at the end). */

@@ -41,10 +41,23 @@ export function percentile(distribution: Distribution, percent: number): number 
   return undefined;
 }
 
+/** Adds many numbers at once, each with its count. */
+export function addCounted(distribution: Distribution, values: ArrayLike<number>, counts: Int32Array): void {
+  const used = Array.from(counts.keys()).filter((at) => counts[at]! > 0 && Number.isFinite(values[at]));
+  const added: number[] = [];
+  for (const at of used.sort((a, b) => values[a]! - values[b]!))
+    added.push(values[at]! + 0, values[at]! + 0, counts[at]!);
+  addCells(distribution, added);
+}
+
 function settle(distribution: Distribution): void {
   const added: number[] = [];
   for (const value of Float64Array.from(distribution.pending).sort()) added.push(value, value, 1);
   distribution.pending = [];
+  addCells(distribution, added);
+}
+
+function addCells(distribution: Distribution, added: readonly number[]): void {
   distribution.cells = joined(distribution.cells, added, distribution.droppedBits);
   while (distribution.cells.length > 3 * CELLS_MAX)
     distribution.cells = joined(distribution.cells, [], ++distribution.droppedBits);

@@ -154,6 +154,13 @@ export const METRICS: Readonly<Record<string, Metric>> = {
         // A keyword that occurs twice in a record counts once.
         state.count += source.field.isKeyword && leaves.length > 1 ? new Set(leaves).size : leaves.length;
       },
+      addRows(state, table, rows) {
+        const vectors = source.vectors(table);
+        const mayRepeat = source.field.isKeyword && (vectors?.length !== 1 || !vectors[0]!.hasPlainTexts);
+        if (vectors === undefined || mayRepeat) return false;
+        for (const vector of vectors) state.count += vector.valuesIn(rows).positions.length;
+        return true;
+      },
       merge(into, { count }) {
         into.count += count;
       },

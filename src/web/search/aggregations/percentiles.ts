@@ -1,7 +1,9 @@
 import { type Leaf, numberOf } from '../../values/index.ts';
 import { listOf, type Options } from '../request/json-object.ts';
+import { countCodes } from '../table/groups.ts';
+import type { Numbers } from '../table/numbers.ts';
 import { type Aggregation, aggregation } from './aggregation.ts';
-import { addNumber, type Distribution, mergeDistributions, percentile } from './distribution.ts';
+import { addCounted, addNumber, type Distribution, mergeDistributions, percentile } from './distribution.ts';
 import type { Entries } from './entries.ts';
 import { amountOf, doubleText, type ValueSource } from './source.ts';
 
@@ -9,6 +11,8 @@ const USUAL_PERCENTS = [1, 5, 25, 50, 75, 95, 99];
 const PERCENTS_MAX = 1_000;
 /** This many numbers take as much memory as an entry. */
 const ENTRY_NUMBERS = 16;
+/** From this many values for each entry of a dictionary, counting their codes is faster than sorting them. */
+const CODES_FROM = 4;
 
 interface State extends Distribution {
   hasDates: boolean;
@@ -41,10 +45,17 @@ export function percentiles(options: Options, source: ValueSource, entries: Entr
     },
     addRows(state, table, rows) {
       const vectors = source.vectors(table);
-      for (const vector of vectors ?? [])
-        for (const at of vector.valuesIn(rows).positions)
-          if (vector.hasNumbers) add(state, vector.numbers[at]);
-          else addLeaf(state, vector.leaf(at));
+      for (const vector of vectors ?? []) {
+        const { positions } = vector.valuesIn(rows);
+        const { codes, values } = vector.column;
+        if (vector.hasNumbers && codes !== undefined && positions.length > CODES_FROM * values.length) {
+          addCounted(state, values as Numbers, countCodes(positions, codes, values.length));
+          makeRoom(state);
+        } else
+          for (const at of positions)
+            if (vector.hasNumbers) add(state, vector.numbers[at]);
+            else addLeaf(state, vector.leaf(at));
+      }
       return vectors !== undefined;
     },
     merge(into, from) {

@@ -1,6 +1,7 @@
 import { maxOf } from '../../../base/index.ts';
 import { grown, Texts, TextTable } from '../../store/index.ts';
 import type { FieldTexts } from '../table/field-texts.ts';
+import { countCodes } from '../table/groups.ts';
 import type { Rows } from '../table/rows.ts';
 import type { Table } from '../table/table.ts';
 import type { Vector } from '../table/vector.ts';
@@ -92,12 +93,6 @@ function eachText(
 ): void {
   const texts = new Texts(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length), length);
   for (let at = 0; at < length && at < counts.length; at++) if (counts[at]! > 0) visit(texts, at, counts[at]!);
-}
-
-function countCodes(positions: Int32Array, codes: Uint8Array | Uint16Array, size: number): Int32Array {
-  const counts = new Int32Array(size);
-  for (let at = 0; at < positions.length; at++) counts[codes[positions[at]!]!]!++;
-  return counts;
 }
 
 function nonZero(counts: Int32Array): Int32Array {

@@ -109,16 +109,46 @@ export class Collector {
 
   /** Adds rows that `selectRows` has found. Their hits have only a location, and are read at the end. */
   addRows(table: Table, found: Rows): void {
-    const { aggregations, hasScores, isCurrent, current, size, sort } = this.#request;
+    const { aggregations, hasScores, isCurrent, current } = this.#request;
     const rows = isCurrent ? table.rowsAmong(found, current!.get(table.source.partition) ?? []) : found;
     if (rows.length === 0) return;
-    if (hasScores) {
+    const limits = hasScores ? this.#scoreLimits(table, rows) : undefined;
+    if (hasScores && limits === undefined) {
       for (const row of rows) this.add(table.document(row));
       return;
     }
     this.#total += rows.length;
     this.#places?.addRows(table, rows);
     aggregations.addRows(this.#aggregations, table, rows);
+    if (limits === undefined) this.#rankByValues(table, rows);
+    else this.#rankByScores(table, rows, limits);
+  }
+
+  #scoreLimits(table: Table, rows: Rows): Float64Array | undefined {
+    const { clause, sort, minScore, size } = this.#request;
+    const { name, isDescending } = sort.keys[0]!;
+    const needsOnlyBest = name === '_score' && isDescending && minScore === 0 && size > 0;
+    return needsOnlyBest ? clause.score.limits?.(table, rows) : undefined;
+  }
+
+  #rankByScores(table: Table, rows: Rows, limits: Float64Array): void {
+    const { clause, sort } = this.#request;
+    for (let at = 0; at < rows.length; at++) {
+      const limit = Math.fround(limits[at]!);
+      const least = (this.#best.limit ?? 0) as number;
+      if (limit < least) continue;
+      // Many lines of a log have equal scores, and then the earlier one wins.
+      if (limit === least && sort.keys.length === 1 && this.#best.endsBefore(table.source, table.offsetOf(rows[at]!)))
+        continue;
+      const document = table.document(rows[at]!);
+      const score = Math.fround(clause.score(document));
+      if (score > this.#scoreMax) this.#scoreMax = score;
+      this.#rank(document, score);
+    }
+  }
+
+  #rankByValues(table: Table, rows: Rows): void {
+    const { size, sort } = this.#request;
     // Most rows are ruled out by the best of those before. Values often ascend, so the last rows come first then.
     const { narrow, isDescending } = sort.keys[0]!;
     for (let [left, count] = [size === 0 ? NO_ROWS : rows, FIRST_ROWS]; left.length > 0; count *= 4) {
@@ -249,6 +279,13 @@ export class Best<Entry extends Ranked> {
   /** The first sort value that an entry needs to be among the best, as far as it is known without sorting. */
   get limit(): SortValue | undefined {
     return this.#limit?.sort[0];
+  }
+
+  /** Whether the last of the best entries has an earlier place than this one. */
+  endsBefore({ topic, partition }: Pick<Place, 'topic' | 'partition'>, offset: number): boolean {
+    return (
+      this.#limit !== undefined && comparePlaces(this.#request.sort, this.#limit, { topic, partition, offset }) < 0
+    );
   }
 
   /** `keep` is called for an entry that is among the best so far. */

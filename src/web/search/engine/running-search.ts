@@ -262,8 +262,9 @@ export class RunningSearch {
     const { task } = search;
     if (signal.aborted) return;
     const stored = await this.#index?.lookUp(search, ranges, signal);
-    // The next page would begin behind the missing hits.
-    const answer = stored?.findings.lacksHits === true && (this.#ranges ?? this.pit) !== undefined ? undefined : stored;
+    // The next page would begin behind the missing hits. When the time is up, no scan can find them.
+    const isFinal = signal.aborted && (this.#ranges ?? this.pit) === undefined;
+    const answer = stored?.findings.lacksHits === true && !isFinal ? undefined : stored;
     if (answer !== undefined) {
       state = { ...state, indexed: [answer.findings], progress: { ...progress, indexedRecords: answer.records } };
       if (!answer.isComplete) this.#isCut = true;

@@ -53,9 +53,12 @@ class IndexSearch {
     const { isDescending, bestIn } = this.#request.sort.keys[0]!;
     // Parts without a bound can hold anything, and come first.
     const sign = isDescending ? -1 : 1;
-    const ranked = reader.parts.map((part) => ({ part, best: bestIn?.(part.description) ?? -sign * Number.MAX_VALUE }));
+    const ranked = reader.parts.map((part) => ({
+      part,
+      best: bestIn?.(reader.describe(part)) ?? -sign * Number.MAX_VALUE,
+    }));
     for (const { part, best } of ranked.sort((a, b) => sign * (a.best - b.best))) {
-      if (part.description.rowCount === 0 || this.#hasEnough(best)) reader.covered.push(part);
+      if (part.summary.rowCount === 0 || this.#hasEnough(best)) reader.covered.push(part);
       else await reader.read(part, (table, range) => this.#search(table, range, part.isExact));
     }
     const isStopped = (): boolean => reader.isStopped;

@@ -4,6 +4,8 @@ import type { AnalyzerName } from '../../../config/index.ts';
 import type { ScanRange } from '../../scan/index.ts';
 import {
   DamagedStoreError,
+  type Description,
+  describePart,
   type PartTools,
   restOf,
   type StoredPartition,
@@ -57,7 +59,7 @@ export async function readParts<Result>(
     const count = damaged.size;
     const parts = await usableParts(lookUp.partitions, lookUp.ranges, { ...tools, onInvalid });
     const intact = parts.filter(
-      ({ path, description: { analyzer } }) => !damaged.has(path) && analyzer === (lookUp.analyzer ?? analyzer),
+      ({ path, summary: { analyzer } }) => !damaged.has(path) && analyzer === (lookUp.analyzer ?? analyzer),
     );
     try {
       return await work(new PartReader(lookUp, intact, { ...tools, onInvalid }));
@@ -117,6 +119,14 @@ export class PartReader {
         if (!(error instanceof Interrupted)) throw this.#failure(error, part.path);
         this.#sliceOffsets = Math.ceil(count / 8);
       }
+    }
+  }
+
+  describe({ path }: UsablePart): Description {
+    try {
+      return describePart(path);
+    } catch (error) {
+      throw this.#failure(error, path);
     }
   }
 

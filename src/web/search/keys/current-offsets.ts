@@ -3,7 +3,7 @@
 import { HttpError, Limiter } from '../../../base/index.ts';
 import { DELETE_FIELDS, isDelete } from '../../../decoding/index.ts';
 import type { ScanRange } from '../../scan/index.ts';
-import { type Column, PartFile, shapeAt, Texts, type UsablePart } from '../../store/index.ts';
+import { type Column, type Description, PartFile, shapeAt, Texts, type UsablePart } from '../../store/index.ts';
 import type { CurrentOffsets } from '../request/task.ts';
 import { KeyHash, NewestByKey, TableFullError } from './newest-by-key.ts';
 import { fromLog, fromStore, type KeyLookUp, type KeyTools } from './topic-reading.ts';
@@ -91,7 +91,8 @@ async function addKeys(lookUp: KeyLookUp, range: ScanRange, tools: KeyTools, new
   let full: TableFullError | undefined;
   const rest = await fromStore({ ...lookUp, ranges: [range] }, tools, async (reader) => {
     try {
-      for (const part of reader.parts) await reader.read(part, () => addStoredKeys(part, newest));
+      for (const part of reader.parts)
+        await reader.read(part, ({ source }) => addStoredKeys(part, source.description, newest));
     } catch (error) {
       if (!(error instanceof TableFullError)) throw error;
       full = error;
@@ -111,7 +112,11 @@ async function addKeys(lookUp: KeyLookUp, range: ScanRange, tools: KeyTools, new
 }
 
 /** False if the part's columns may differ from the log, or lack keys. */
-function addStoredKeys({ path, description, isExact, partition, from, to }: UsablePart, newest: NewestByKey): boolean {
+function addStoredKeys(
+  { path, isExact, partition, from, to }: UsablePart,
+  description: Description,
+  newest: NewestByKey,
+): boolean {
   if (!isExact || shapeAt(description.shape, ['_key'])?.gap !== undefined) return false;
   if (description.rowCount === 0) return true;
   using file = new PartFile(path);

@@ -18,10 +18,33 @@ export interface Mark {
   readonly isWhole?: (text: string) => boolean;
 }
 
+/** For each row, a number that its score does not exceed, and at least 0. */
+export type ScoreLimits = (table: Table, rows: Rows) => Float64Array;
+
+/** {@link NO_MATCH}, or how well the document matches. `limits` saves calling it for rows that cannot be among the best. */
+export type Score = ((document: Document) => number) & { readonly limits?: ScoreLimits | undefined };
+
+/** Limits of a score that combines others. `combine` must round as the score does, and never fall when a part rises. */
+export function withLimits(
+  score: Score,
+  parts: readonly Score[],
+  combine: (sofar: number, part: number) => number,
+): Score {
+  if (parts.some(({ limits }) => limits === undefined)) return score;
+  const limits: ScoreLimits = (table, rows) => {
+    const all = new Float64Array(rows.length);
+    for (const part of parts) {
+      const own = part.limits!(table, rows);
+      for (let at = 0; at < all.length; at++) all[at] = combine(all[at]!, own[at]!);
+    }
+    return all;
+  };
+  return Object.assign(score, { limits });
+}
+
 /** A compiled query, or a part of one. */
 export interface Clause {
-  /** {@link NO_MATCH}, or how well the document matches. */
-  readonly score: (document: Document) => number;
+  readonly score: Score;
   readonly prefilter: Prefilter;
   /** Finds the rows that `score` would accept, a column at a time. See `selectRows`. */
   readonly select?: ((table: Table, rows: Rows) => Rows) | undefined;
@@ -33,7 +56,8 @@ export interface Clause {
 export const NOTHING: Clause = { score: () => NO_MATCH, prefilter: NONE, select: () => NO_ROWS, marks: [] };
 
 export function everything(score = 1): Clause {
-  return { score: () => score, prefilter: ALL, select: (_, rows) => rows, marks: [] };
+  const limits: ScoreLimits = (_, rows) => new Float64Array(rows.length).fill(score);
+  return { score: Object.assign(() => score, { limits }), prefilter: ALL, select: (_, rows) => rows, marks: [] };
 }
 
 /** The rows that match. */
@@ -60,10 +84,21 @@ export function possibleRows(
 
 /** Matches documents in which a value of the field passes the test, with the score 1. */
 export function leafClause(field: Field, test: LeafTest, prefilter: Prefilter, marks: readonly Mark[] = []): Clause {
-  return {
-    ...plainClause((document) => field.leaves(document).some(test.matches), prefilter, 1, marks),
-    select: (table, rows) => table.select(field, test, rows, prefilter),
-  };
+  const plain = plainClause((document) => field.leaves(document).some(test.matches), prefilter, 1, marks);
+  const select = (table: Table, rows: Rows): Rows => table.select(field, test, rows, prefilter);
+  const limits: ScoreLimits = (table, rows) => valueIn(rows, select(table, rows), 1);
+  return { ...plain, score: Object.assign(plain.score, { limits }), select };
+}
+
+/** For each row the value if it is among `some` of them, and otherwise 0. */
+function valueIn(rows: Rows, some: Rows, value: number): Float64Array {
+  const all = new Float64Array(rows.length);
+  for (let at = 0, next = 0; next < some.length; at++) {
+    if (rows[at] !== some[next]) continue;
+    all[at] = value;
+    next++;
+  }
+  return all;
 }
 
 /** A clause whose matches all have the same score. */
@@ -82,7 +117,8 @@ export function boosted(clause: Clause, boost: number): Clause {
     const plain = clause.score(document);
     return plain === NO_MATCH ? NO_MATCH : plain * boost;
   };
-  return { score, prefilter: clause.prefilter, select: clause.select, marks: clause.marks };
+  const limited = withLimits(score, [clause.score], (_, part) => part * boost);
+  return { score: limited, prefilter: clause.prefilter, select: clause.select, marks: clause.marks };
 }
 
 export function withMinimum(clause: Clause, minimum: string | undefined): Clause {

@@ -2,7 +2,7 @@ import type { Document } from '../document/document.ts';
 import { SearchError } from '../request/search-error.ts';
 import { NO_ROWS, type Rows, union, without } from '../table/rows.ts';
 import type { Table } from '../table/table.ts';
-import { type Clause, everything, NO_MATCH, NOTHING, selectRows } from './clause.ts';
+import { type Clause, everything, NO_MATCH, NOTHING, selectRows, withLimits } from './clause.ts';
 import { ALL, and, maybe, not, or } from './prefilter.ts';
 
 /** All of the clauses must match, or one of them; scores add up. */
@@ -34,8 +34,16 @@ function atLeast(clauses: readonly Clause[], min: number): Clause {
     return min === 0 ? rows : anyOf(clauses, table, rows);
   };
   const marks = clauses.flatMap((clause) => clause.marks);
-  return { score, prefilter, select: min <= 1 || min === clauses.length ? select : undefined, marks };
+  return {
+    score: withLimits(score, scoresOf(clauses), sumOf),
+    prefilter,
+    select: min <= 1 || min === clauses.length ? select : undefined,
+    marks,
+  };
 }
+
+const scoresOf = (clauses: readonly Clause[]): Clause['score'][] => clauses.map(({ score }) => score);
+const sumOf = (sum: number, part: number): number => sum + part;
 
 function allOf(clauses: readonly Clause[], table: Table, rows: Rows): Rows {
   return clauses.reduce((left, clause) => selectRows(clause, table, left), rows);
@@ -61,7 +69,7 @@ export function bestOf(clauses: readonly Clause[], tieBreaker = 0): Clause {
     return best === NO_MATCH ? NO_MATCH : best + tieBreaker * (sum - best);
   };
   return {
-    score,
+    score: tieBreaker === 0 ? withLimits(score, scoresOf(clauses), Math.max) : score,
     prefilter: or(clauses.map(({ prefilter }) => prefilter)),
     select: (table, rows) => anyOf(clauses, table, rows),
     marks: clauses.flatMap(({ marks }) => marks),
@@ -106,7 +114,7 @@ export function boolClause(parts: BoolParts): Clause {
     ...(should.length === 0 ? [] : [wanted.prefilter]),
   ];
   return {
-    score,
+    score: withLimits(score, scoresOf(should.length === 0 ? must : [...must, wanted]), sumOf),
     prefilter: and(prefilters),
     select(table, rows) {
       const found = allOf([...filter, ...must, wanted], table, rows);

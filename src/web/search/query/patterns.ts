@@ -1,5 +1,7 @@
+import type { WordTest } from '../../store/index.ts';
 import type { Analyzer } from '../../values/index.ts';
 import {
+  COLOUR_MARK,
   DATE_MARK,
   isStopWord,
   isText,
@@ -8,13 +10,14 @@ import {
   stemOf,
   textOf,
   VALUE_MARK,
+  WORD_LENGTH_MAX,
   wordsOfLeaf,
 } from '../../values/index.ts';
 import type { Field } from '../document/field.ts';
 import { type Clause, leafClause } from './clause.ts';
 import type { QueryContext } from './context.ts';
-import { and, maybe, or, type Prefilter, UNKNOWN, wordsPrefilter } from './prefilter.ts';
-import { regexpTest } from './regexp.ts';
+import { and, maybe, NONE, or, type Prefilter, UNKNOWN, wordsPrefilter } from './prefilter.ts';
+import { regexpOutline, regexpTest } from './regexp.ts';
 
 /** Case handling of a pattern: exact, ignored, or lower-cased for words but exact for whole values. */
 export type Casing = 'exact' | 'any' | 'words';
@@ -63,15 +66,56 @@ export function prefixClause(
   const words = analyzer.tokens(prefix);
   const withValues = isNamed(field) && /^-?\d|^-?$/.test(prefix);
   const inText = startPrefilter(field, prefix, analyzer);
-  const inValues = [VALUE_MARK, DATE_MARK].map((mark) => wordsPrefilter(field.name, [mark], true));
   const isExact = !field.isKeyword && words[0] === start && words.length === 1 && /^[a-z0-9]+$/.test(start);
-  const prefilter = withValues ? maybe(or([inText, ...inValues])) : isExact ? inText : maybe(inText);
+  const prefilter = or([isExact ? inText : maybe(inText), withValues ? valuesPrefilter(field) : NONE]);
   return patternClause(
     field,
     { isWhole: (text) => fold(text).startsWith(whole), isWord: (word) => word.startsWith(start), withValues },
     analyzer,
     field.isContent ? prefilter : UNKNOWN,
   );
+}
+
+function valuesPrefilter({ name }: Field): Prefilter {
+  return maybe(or([VALUE_MARK, DATE_MARK].map((mark) => wordsPrefilter(name, [mark], true))));
+}
+
+/** `outline`: what every match has, one character after the other, with a NUL for anything else. */
+function outlineClause(field: Field, pattern: Pattern, analyzer: Analyzer, outline: string): Clause {
+  // An accent after a letter would become part of it.
+  const plain = outline.replace(/[a-z](?=[^\x20-\x7e])/gi, '\0');
+  const pieces = Array.from(plain.matchAll(/[a-z0-9]+/gi), ({ 0: text, index }) => ({
+    text: text.toLowerCase(),
+    index,
+  }));
+  const [piece] = pieces.sort(
+    (a, b) => b.text.length - a.text.length || Number(b.index === 0) - Number(a.index === 0) || b.index - a.index,
+  );
+  if (piece === undefined || analyzer.hasStems || !field.isContent)
+    return patternClause(field, pattern, analyzer, UNKNOWN);
+  // A whole value that matches has the piece in one of its words, unless it is in a colour or in the rest of a long word.
+  const wanted = Buffer.from(piece.text.slice(0, WORD_LENGTH_MAX));
+  const isStart = piece.index === 0;
+  const test: WordTest = (bytes, length) => {
+    if (!isStart && length < WORD_LENGTH_MAX && !hasBytes(bytes, length, wanted)) return 'no';
+    return !field.isKeyword && pattern.isWord(bytes.toString('utf8', 0, length)) ? 'sure' : 'maybe';
+  };
+  const prefilter = or([
+    { kind: 'vocabulary', field: field.name, start: isStart ? wanted.toString() : '', test },
+    isStart ? NONE : maybe(wordsPrefilter(field.name, [COLOUR_MARK])),
+    pattern.withValues ? valuesPrefilter(field) : NONE,
+  ]);
+  return patternClause(field, pattern, analyzer, prefilter);
+}
+
+/** For short words, this is several times faster than `Buffer.includes`. */
+function hasBytes(bytes: Uint8Array, length: number, wanted: Uint8Array): boolean {
+  for (let from = 0; from + wanted.length <= length; from++) {
+    let at = 0;
+    while (at < wanted.length && bytes[from + at] === wanted[at]) at++;
+    if (at === wanted.length) return true;
+  }
+  return false;
 }
 
 /** The words of texts that have this one, whose last word may go on. */
@@ -101,7 +145,8 @@ export function wildcardClause(
     : pattern.toLowerCase();
   const isWord = wildcardTest(casing === 'exact' ? pattern : lower, false);
   const isWhole = wildcardTest(pattern, casing === 'any');
-  return patternClause(field, { isWhole, isWord, withValues: isNamed(field) }, analyzer, UNKNOWN);
+  const outline = wildcardParts(pattern).map((part) => (typeof part === 'string' ? part : '\0'));
+  return outlineClause(field, { isWhole, isWord, withValues: isNamed(field) }, analyzer, outline.join(''));
 }
 
 /** Matches whole values, and words. `operators`: see `operatorsOf`. Throws SearchError. */
@@ -119,7 +164,12 @@ export function regexpClause(
   const lower = pattern.replace(/\\.|[^\\]+/gsu, (part) => (part.startsWith('\\') ? part : part.toLowerCase()));
   const isWhole = regexpTest(pattern, casing === 'any', operators);
   const isWord = casing === 'words' ? regexpTest(lower, false, operators) : isWhole;
-  return patternClause(field, { isWhole, isWord, withValues: isNamed(field) }, analyzer, UNKNOWN);
+  return outlineClause(
+    field,
+    { isWhole, isWord, withValues: isNamed(field) },
+    analyzer,
+    regexpOutline(pattern, operators),
+  );
 }
 
 const ANY = Symbol('any text');

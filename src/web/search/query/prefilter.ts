@@ -1,4 +1,5 @@
 import type { ScanRange } from '../../scan/index.ts';
+import type { WordTest } from '../../store/index.ts';
 import type { Place } from '../document/document.ts';
 
 /**
@@ -18,6 +19,8 @@ export type Prefilter =
       /** With DATE_MARK: the first and the last millisecond that the date can have. */
       readonly span?: readonly [fromMs: number, toMs: number];
     }
+  /** One leaf of the field has a word that begins with `start` and passes the test. */
+  | { readonly kind: 'vocabulary'; readonly field: string; readonly start: string; readonly test: WordTest }
   /** A condition on the record's location or timestamp. */
   | {
       readonly kind: 'place';
@@ -74,7 +77,7 @@ export function not(of: Prefilter): Prefilter {
 
 /** Whether the documents that the prefilter describes are exactly the matches. */
 export function isExact(prefilter: Prefilter): boolean {
-  if (prefilter.kind === 'maybe') return false;
+  if (prefilter.kind === 'maybe' || prefilter.kind === 'vocabulary') return false;
   if (prefilter.kind === 'and' || prefilter.kind === 'or') return prefilter.of.every(isExact);
   return prefilter.kind === 'not' ? isExact(prefilter.of) : true;
 }

@@ -53,6 +53,16 @@ export function regexpTest(
   return (text) => terms.matches(term, text);
 }
 
+/** The characters that every match has in this order, with a NUL where anything else can stand. Throws SearchError. */
+export function regexpOutline(pattern: string, operators = operatorsOf()): string {
+  const outlineOf = (term: Term): string => {
+    if (term.kind === 'then') return term.of.map(outlineOf).join('');
+    const [only, other] = term.kind === 'set' && !term.isNegated ? term.ranges : [];
+    return only !== undefined && other === undefined && only[0] === only[1] ? String.fromCodePoint(only[0]) : '\0';
+  };
+  return outlineOf(new RegexpParser(pattern, new Terms(), false, operators).parse());
+}
+
 class RegexpParser {
   readonly #pattern: string;
   readonly #terms: Terms;

@@ -1,12 +1,13 @@
 import { editDistance } from '../../../base/index.ts';
-import { isStopWord, isText, type Leaf, wordsOfLeaf } from '../../values/index.ts';
+import type { WordTest } from '../../store/index.ts';
+import { COLOUR_MARK, DATE_MARK, isStopWord, isText, type Leaf, wordsOfLeaf } from '../../values/index.ts';
 import type { Document } from '../document/document.ts';
 import type { Field } from '../document/field.ts';
 import type { Options } from '../request/json-object.ts';
 import { bestField, rarity, type ScoredText } from '../score/bm25.ts';
 import { type Clause, leafClause, NO_MATCH } from './clause.ts';
 import type { QueryContext } from './context.ts';
-import { UNKNOWN } from './prefilter.ts';
+import { type Prefilter, UNKNOWN } from './prefilter.ts';
 
 /** The allowed edits of a word: substitutions, deletions, insertions and transpositions. */
 export interface Fuzziness {
@@ -41,7 +42,20 @@ export function fuzzinessIn(options: Options, prefix = ''): Fuzziness {
   return { editsFor: () => Number(text), prefixLength };
 }
 
-/** Matches similar words, or similar whole values with `.keyword`. Cannot use an index. */
+/** Each character that the word lacks needs an edit, which rules out most words by their bytes. */
+function similarTest(word: string, editsMax: number, isSimilar: (found: string) => boolean): WordTest {
+  const isForeign = new Uint8Array(256).fill(1, 0, 0x80);
+  for (const byte of Buffer.from(word)) isForeign[byte] = 0;
+  return (bytes, length) => {
+    let foreign = 0;
+    for (let at = 0; at < length && foreign <= editsMax; at++) foreign += isForeign[bytes[at]!]!;
+    if (foreign > editsMax || length < word.length - editsMax) return 'no';
+    const found = bytes.toString('utf8', 0, length);
+    return found !== DATE_MARK && found !== COLOUR_MARK && isSimilar(found) ? 'sure' : 'no';
+  };
+}
+
+/** Matches similar words, or similar whole values with `.keyword`. */
 export function similarClause(
   field: Field,
   word: string,
@@ -70,7 +84,12 @@ export function similarClause(
   ];
   const textsOf = (leaf: Leaf): readonly string[] =>
     field.isKeyword ? [leaf].filter(isText) : wordsOfLeaf(leaf, analyzer);
-  const plain = leafClause(field, { matches: (leaf) => textsOf(leaf).some(isSimilar) }, UNKNOWN, marks);
+  const test = similarTest(word, editsMax, isSimilar);
+  const prefilter: Prefilter =
+    field.isKeyword || !field.isContent
+      ? UNKNOWN
+      : { kind: 'vocabulary', field: field.name, start: prefix.isWellFormed() ? prefix : '', test };
+  const plain = leafClause(field, { matches: (leaf) => textsOf(leaf).some(isSimilar) }, prefilter, marks);
   if (scoring === undefined || field.isKeyword) {
     const score = (document: Document): number => {
       const found = field.leaves(document).flatMap(textsOf).filter(isSimilar);

@@ -1,7 +1,7 @@
 import { isStopWord, type Leaf, wordsOfLeaf } from '../../values/index.ts';
 import { parseNetwork, withoutAddresses } from '../document/addresses.ts';
 import type { Field } from '../document/field.ts';
-import { bestField, rarity, type ScoredText, weightOf } from '../score/bm25.ts';
+import { bestField, rarity, type ScoredText, weightOf, wordLimits } from '../score/bm25.ts';
 import { type Clause, leafClause, NO_MATCH, NOTHING, withMinimum } from './clause.ts';
 import { bestOf, listClause } from './combine.ts';
 import type { QueryContext } from './context.ts';
@@ -77,7 +77,12 @@ export function phraseClause(
       0,
     );
   };
-  return { ...plain, score: bestField(field, scoring, scoreOf) };
+  const score = bestField(field, scoring, scoreOf);
+  const isOneWord = last === 0 && complete.length === 1 && field.isContent && !field.isSingle;
+  return {
+    ...plain,
+    score: Object.assign(score, { limits: isOneWord ? wordLimits(field, words[0]!, scoring) : undefined }),
+  };
 }
 
 /** The index knows no phrases with gaps. */

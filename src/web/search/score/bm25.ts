@@ -1,9 +1,10 @@
 import type { NameTest } from '../../../base/index.ts';
+import { MANY } from '../../store/index.ts';
 import type { Analyzer } from '../../values/index.ts';
 import { isStopWord } from '../../values/index.ts';
 import type { Document } from '../document/document.ts';
 import { type Field, leavesNamed, namesIn } from '../document/field.ts';
-import { NO_MATCH } from '../query/clause.ts';
+import { NO_MATCH, type ScoreLimits } from '../query/clause.ts';
 import { type FieldStatistics, type Statistics, scoredWords, type Wanted } from './statistics.ts';
 
 const K1 = 1.2;
@@ -58,10 +59,41 @@ export function bestField(
       const { values, length } = wordsIn(document, name, analyzer);
       if (values.length === 0) continue;
       const statistics = all.get(name) ?? UNSEEN;
-      const norm = K1 * (1 - B + (B * storedLength(length) * statistics.records) / statistics.length);
+      const norm = normOf(length, statistics);
       best = Math.max(best, scoreOf({ values, statistics, frequency: (count) => count / (count + norm) }));
     }
     return best;
+  };
+}
+
+function normOf(length: number, statistics: FieldStatistics): number {
+  return K1 * (1 - B + (B * storedLength(length) * statistics.records) / statistics.length);
+}
+
+/**
+ * Limits of `bestField` for a score that is a weight times the frequency of one word. They are the scores themselves
+ * where a field has one text with the word once.
+ */
+export function wordLimits(field: Field, word: string, scoring: Scoring): ScoreLimits {
+  const byName = new Map<string, Float64Array>();
+  const scoresIn = (name: string): Float64Array => {
+    const statistics = scoring.statistics.get(name) ?? UNSEEN;
+    const weight = weightOf(word, statistics, scoring);
+    const scoreOf = (at: number): number => (at === MANY ? weight : weight * (1 / (1 + normOf(at - 1, statistics))));
+    if (!byName.has(name))
+      byName.set(
+        name,
+        new Float64Array(MANY + 1).map((_, at) => (at === 0 ? 0 : scoreOf(at))),
+      );
+    return byName.get(name)!;
+  };
+  return (table, rows) => {
+    const limits = new Float64Array(rows.length);
+    for (const name of table.names(field)) {
+      const vectors = table.vectorsNamed(name).filter(({ kind }) => kind === 'string');
+      for (const vector of vectors) vector.raiseByWord(limits, rows, word, scoresIn(name), vectors.length === 1);
+    }
+    return limits;
   };
 }
 

@@ -1,5 +1,5 @@
 import { LRUCache } from 'lru-cache';
-import type { UsablePart } from '../../store/index.ts';
+import { describePart, type UsablePart } from '../../store/index.ts';
 import { FieldTexts, type TextCache } from './field-texts.ts';
 import { Table } from './table.ts';
 
@@ -20,8 +20,9 @@ export class TableCache implements TextCache {
 
   /** `check` is called now and then, and may throw to end the work. */
   use<Result>(topic: string, part: UsablePart, check: () => void, work: (table: Table) => Result): Result {
-    const { partition, path, description } = part;
-    const table = this.#tables.get(path)?.table ?? new Table({ topic, partition, path, description }, this);
+    const { partition, path } = part;
+    const table =
+      this.#tables.get(path)?.table ?? new Table({ topic, partition, path, description: describePart(path) }, this);
     table.open(check);
     try {
       return work(table);

@@ -104,8 +104,9 @@ export class Table implements StoredLeaves, VectorOwner {
     this.sizeBytes += bytes;
   }
 
-  tick(): void {
-    if (++this.#ticks % TICKS === 0) this.#check();
+  tick(count = 1): void {
+    this.#ticks += count;
+    if (this.#ticks % TICKS < count) this.#check();
   }
 
   /** The rows of the offsets [from, to). */
@@ -178,6 +179,10 @@ export class Table implements StoredLeaves, VectorOwner {
     return names;
   }
 
+  vectorsNamed(name: string): readonly Vector[] {
+    return this.#vectors.get(name) ?? [];
+  }
+
   addLeaves(name: string, row: number, leaves: Leaf[]): Leaf[] {
     for (const vector of this.#vectors.get(name) ?? []) vector.addLeaves(row, leaves);
     return leaves;
@@ -216,7 +221,7 @@ export class Table implements StoredLeaves, VectorOwner {
     if (prefilter.kind === 'maybe') return this.candidates(prefilter.of, rows);
     if (prefilter.kind === 'and') return prefilter.of.reduce((left, each) => this.candidates(each, left), rows);
     if (prefilter.kind === 'or') return unionOf(prefilter.of.map((each) => this.candidates(each, rows)));
-    if (prefilter.kind !== 'words') return rows;
+    if (prefilter.kind !== 'words' && prefilter.kind !== 'vocabulary') return rows;
     const field = { name: prefilter.field, covers: coverTest(prefilter.field) };
     const isLacking = this.lacks(field);
     const names = [...this.#storedNames(field), ...(isLacking ? [REST] : [])];

@@ -6,6 +6,7 @@ import {
   firstNumbers,
   type Kind,
   lookedUp,
+  MANY,
   type PartFile,
   type Path,
   Texts,
@@ -47,8 +48,8 @@ export interface VectorOwner {
   file(): PartFile;
   /** Counts memory that stays with the table. */
   reserve(bytes: number): void;
-  /** Called for each value that is looked at by itself. May throw to end the work. */
-  tick(): void;
+  /** Counts values that are looked at one by one, or as much other work. May throw to end the work. */
+  tick(count?: number): void;
 }
 
 /** The values of one kind that a field has in a table. Its column and its words are read when they are first needed. */
@@ -65,6 +66,7 @@ export class Vector {
   #zones: Float64Array | undefined;
   #byCode: ReturnType<typeof sortedByGroup> | undefined;
   #passes = 0;
+  readonly #notes = new Map<string, Float64Array>();
   #known: Leaf[] | undefined;
 
   constructor(owner: VectorOwner, path: Path, kind: Kind, chunk: Chunk, times?: Vector) {
@@ -202,9 +204,38 @@ export class Vector {
     return this.#testEach(test, areDates ? times.#among(intervalsOf(prefilter, 'times'), rows) : rows);
   }
 
+  /**
+   * Raises the limit of each row that has the word to the score at its entry in `Words.lengthsWith`. Unless the vector
+   * `isAlone` in its field, the row can have the word more often.
+   */
+  raiseByWord(limits: Float64Array, rows: Rows, word: string, scores: Float64Array, isAlone: boolean): void {
+    const lengths = this.#chunk.words && this.#readWords().lengthsWith(word);
+    if (lengths === undefined) return;
+    const { positions, owners } = this.valuesIn(rows);
+    const codes = this.#chunk.dictionary && this.column.codes;
+    const own = isAlone && this.hasPlainTexts ? scores : scores.map((_, at) => (at === 0 ? 0 : scores[MANY]!));
+    for (let index = 0, at = 0; index < positions.length; index++) {
+      while (rows[at] !== owners[index]) at++;
+      const position = positions[index]!;
+      limits[at] = Math.max(limits[at]!, own[lengths[codes === undefined ? position : codes[position]!]!]!);
+    }
+  }
+
+  /** A number for each of `Column.values` that later searches can use again. It is 0 until the caller has set it. */
+  notes(name: string): Float64Array {
+    if (!this.#notes.has(name)) {
+      this.#notes.set(name, new Float64Array(this.column.values.length));
+      this.#owner.reserve(8 * this.column.values.length);
+    }
+    return this.#notes.get(name)!;
+  }
+
   readonly #readWords = (): Words => {
     if (this.#words === undefined) {
-      this.#words = new Words(this.#chunk, (section) => this.#owner.file().bytesOf(section));
+      this.#words = new Words(this.#chunk, (section) => {
+        this.#owner.tick(section.length >> 6);
+        return this.#owner.file().bytesOf(section);
+      });
       this.#owner.reserve(this.#words.sizeBytes);
     }
     return this.#words;

@@ -1,14 +1,10 @@
-import {
-  type Chunk,
-  columnName,
-  eachShape,
-  type Kind,
-  type Path,
-  type Shape,
-  shapeAt,
-  type UsablePart,
-} from '../../store/index.ts';
+import type { Description, UsablePart } from '../../store/index.ts';
+import { type Chunk, columnName, eachShape, type Kind, type Path, type Shape, shapeAt } from '../../store/index.ts';
 import { identifier, literal } from '../engine/typed-values.ts';
+
+export interface DescribedPart extends UsablePart {
+  readonly description: Description;
+}
 
 /** Maximum number of `read_parquet` for one topic, since planning each takes milliseconds. */
 const READS_MAX = 16;
@@ -22,13 +18,16 @@ export interface UsedColumn {
   readonly kind: Kind;
 }
 
-type Link = readonly [part: UsablePart, path: string];
+type Link = readonly [part: DescribedPart, path: string];
 
 /**
  * A query for some columns of parts. Parts in which these have the same types are read together, so that their other
  * columns cost nothing. Undefined if a scan is faster.
  */
-export function parquetRows(links: ReadonlyMap<UsablePart, string>, used: readonly UsedColumn[]): string | undefined {
+export function parquetRows(
+  links: ReadonlyMap<DescribedPart, string>,
+  used: readonly UsedColumn[],
+): string | undefined {
   const outermost = new Map(used.map((column) => [nameOf(column), column]));
   const typesOf = ([{ description }]: Link): (readonly [name: string, type: string])[] =>
     [...outermost].flatMap(([name, column]) => {

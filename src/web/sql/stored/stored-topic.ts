@@ -11,9 +11,9 @@ import {
   restOf,
   type Shape,
   shapeAt,
-  type UsablePart,
 } from '../../store/index.ts';
 import { chunkOf, misfitOffsets, type Suspect } from './misfits.ts';
+import type { DescribedPart } from './parquet-rows.ts';
 import { parquetRows, type UsedColumn } from './parquet-rows.ts';
 
 /** Maximum number of stored records that a query scans because of their types. */
@@ -30,16 +30,16 @@ export class UnusableError extends Error {}
  * these parts. They also keep a part readable that is merged or deleted while the query runs.
  */
 export class StoredTopic {
-  readonly parts: readonly UsablePart[];
+  readonly parts: readonly DescribedPart[];
   readonly shape: Shape;
   /** The offsets that the query has to scan. */
   readonly rest: readonly ScanRange[];
   readonly offsetCount: number;
-  readonly #links = new Map<UsablePart, string>();
+  readonly #links = new Map<DescribedPart, string>();
   readonly #onInvalid: (file: InvalidFile) => void;
 
   constructor(
-    found: readonly UsablePart[],
+    found: readonly DescribedPart[],
     ranges: readonly ScanRange[],
     folder: string,
     onInvalid: (file: InvalidFile) => void,
@@ -87,7 +87,7 @@ export class StoredTopic {
   }
 
   /** Without an extension, the name of a link cannot be used as the name of a table. */
-  #link(part: UsablePart, folder: string): boolean {
+  #link(part: DescribedPart, folder: string): boolean {
     const link = join(folder, `${basename(dirname(part.path))}-${basename(part.path)}`.replaceAll('.', '-'));
     try {
       linkSync(part.path, link);
@@ -101,7 +101,7 @@ export class StoredTopic {
   }
 
   /** DuckDB verifies no checksums, and a disk can change a file at any time. */
-  #check(part: UsablePart, used: readonly UsedColumn[]): void {
+  #check(part: DescribedPart, used: readonly UsedColumn[]): void {
     const chunks = used.flatMap(({ path, kind }) => shapeAt(part.description.shape, path)?.columns[kind] ?? []);
     this.#read(part, (file) => {
       file.checkFooter();
@@ -109,7 +109,7 @@ export class StoredTopic {
     });
   }
 
-  #read<Result>(part: UsablePart, read: (file: PartFile) => Result): Result {
+  #read<Result>(part: DescribedPart, read: (file: PartFile) => Result): Result {
     try {
       using file = new PartFile(this.#links.get(part)!);
       return read(file);

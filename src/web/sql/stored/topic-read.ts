@@ -1,6 +1,6 @@
 import { isSystemError } from '../../../base/index.ts';
 import type { ScanRange } from '../../scan/index.ts';
-import { type UsablePart, usableParts } from '../../store/index.ts';
+import { DamagedStoreError, describePart, usableParts } from '../../store/index.ts';
 import { readsOnlyNewest } from '../engine/newest.ts';
 import type { EngineParts } from '../engine/parts.ts';
 import { endsEarly, showsWholeRecords } from '../engine/query-forms.ts';
@@ -9,6 +9,7 @@ import { DECODED_KEY, type TopicTable } from '../engine/topic-table.ts';
 import type { Parameters } from '../messages.ts';
 import { chunkOf, type Suspect, suspectsIn } from './misfits.ts';
 import { joinedRanges, probedRanges, probeOf } from './narrowing.ts';
+import type { DescribedPart } from './parquet-rows.ts';
 import { MISFITS_MAX, StoredTopic, UnusableError } from './stored-topic.ts';
 import { storedRows, type ViewParts } from './stored-view.ts';
 
@@ -61,8 +62,9 @@ export class TopicRead {
     };
     const partitions = await store.partitionsOf(topic, topicId);
     try {
-      const found = await usableParts(partitions, this.all, { fingerprintOf, onInvalid: store.invalidate });
-      if (found.length === 0 || (isBrief && found.length > FEW_PARTS)) return;
+      const usable = await usableParts(partitions, this.all, { fingerprintOf, onInvalid: store.invalidate });
+      if (usable.length === 0 || (isBrief && usable.length > FEW_PARTS)) return;
+      const found = usable.map((part) => ({ ...part, description: describePart(part.path) }));
       const needsKeys = syntax.words.has(DECODED_KEY) || (syntax.hasStar && hasEncodedKeys);
       const irregular = found.map(({ description }) => chunkOf(description.shape, IRREGULAR)?.values ?? 0);
       const areFew = irregular.reduce((sum, count) => sum + count) <= MISFITS_MAX;
@@ -72,7 +74,8 @@ export class TopicRead {
       this.#use(stored);
       this.#needsRecords = showsWholeRecords(syntax);
     } catch (error) {
-      if (!isSystemError(error)) throw error;
+      if (error instanceof DamagedStoreError) store.invalidate({ kind: 'damaged', path: error.cause as string });
+      else if (!isSystemError(error)) throw error;
       this.giveUp((error as Error).message);
     }
   }
@@ -142,7 +145,7 @@ export class TopicRead {
 }
 
 /** A part knows only its first undecodable record, so it cannot say whether there is one after that. */
-function isLikeRecords({ isExact, description, from }: UsablePart, needsKeys: boolean): boolean {
+function isLikeRecords({ isExact, description, from }: DescribedPart, needsKeys: boolean): boolean {
   const { key, value } = description.undecoded;
   const firstOffsets = [value?.offset ?? from, (needsKeys ? key?.offset : undefined) ?? from];
   return isExact && Math.min(...firstOffsets) >= from;

@@ -34,6 +34,8 @@ export interface Chunk extends Section, Digits {
   readonly max?: number;
   /** The index of its words, whose blocks follow it. Strings that searches can ask for have one, unless all are dates. */
   readonly words?: Section & { readonly blocks: number; readonly filterCells: number };
+  /** With `words`: the number of words of each text, or that of all. */
+  readonly lengths?: Section | number;
 }
 
 const FAST = { params: { [constants.ZSTD_c_compressionLevel]: 1 } };

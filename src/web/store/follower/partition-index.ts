@@ -1,5 +1,6 @@
 import { rmSync } from 'node:fs';
 import type { Decoder } from '../../../decoding/index.ts';
+import { RecordsError } from '../../../protocol/index.ts';
 import type { SearchablePartition } from '../../api/index.ts';
 import { mergedRows } from '../parts/merge.ts';
 import { createdMs, epochAt, hasDiverged } from '../parts/names.ts';
@@ -37,6 +38,8 @@ export class PartitionIndex {
   readonly #parts: PartList;
   /** Since when each part has been due to be built again. */
   readonly #dueSince = new WeakMap<KnownPart, number>();
+  /** The end of each batch that cannot be decoded, by its first offset. Queries scan and name it. */
+  readonly #holes = new Map<number, number>();
   #partition: SearchablePartition;
   #isGrowing = false;
   #addedMs = Number.NEGATIVE_INFINITY;
@@ -53,6 +56,7 @@ export class PartitionIndex {
   /** Takes the partition's current state, and deletes the parts that it makes invalid. */
   update(partition: SearchablePartition, nowMs = Date.now()): void {
     this.#isGrowing = partition.to > this.#partition.to;
+    if (partition.revision !== this.#partition.revision) this.#holes.clear();
     this.#partition = partition;
     const { from, analyzer, revision } = partition;
     this.#parts.deleteReplaced(performance.now());
@@ -109,20 +113,27 @@ export class PartitionIndex {
     const endMs = performance.now() + STEP_MS;
     let next = first;
     reading: for await (const { records, isAppendTime, next: end } of logRecords(this.#tools, own, first, to, signal)) {
-      for (const record of records) {
-        let key = decoder.key(record);
-        if (key instanceof Promise) key = await key;
-        if (!rows.addJson(record, isAppendTime, key)) {
-          const value = decoder.value(record);
-          rows.addDecoded(record, isAppendTime, key, value instanceof Promise ? await value : value);
+      try {
+        for (const record of records) {
+          let key = decoder.key(record);
+          if (key instanceof Promise) key = await key;
+          if (!rows.addJson(record, isAppendTime, key)) {
+            const value = decoder.value(record);
+            rows.addDecoded(record, isAppendTime, key, value instanceof Promise ? await value : value);
+          }
+          next = record.offset + 1;
+          if (isFull()) break reading;
         }
-        next = record.offset + 1;
-        if (isFull()) break reading;
+      } catch (error) {
+        if (!(error instanceof RecordsError)) throw error;
+        if (end > next) this.#holes.set(next, end);
+        break;
       }
       next = end;
       if (!isWhole && next > first && performance.now() >= endMs) break;
     }
-    if (next === first || (isWhole && next < to && !isFull())) return false;
+    const hasHole = this.#holes.has(next);
+    if (next === first || (isWhole && next < to && !isFull() && !hasHole)) return hasHole && !isWhole;
     const { revision, analyzer } = own;
     const origin = { first, next, epoch: epochAt(own, next - 1), revision, analyzer, schemas: [...schemas] };
     this.#parts.add(origin, rows.hasLeftOut ? mergedRows([rows]) : rows);
@@ -169,7 +180,10 @@ export class PartitionIndex {
     const { all } = this.#parts;
     let { from } = this.#partition;
     let at = 0;
-    for (; at < all.length && all[at]!.first <= from; at++) from = Math.max(from, all[at]!.next);
+    do {
+      from = this.#holes.get(from) ?? from;
+      for (; at < all.length && all[at]!.first <= from; at++) from = Math.max(from, all[at]!.next);
+    } while (this.#holes.has(from));
     const to = Math.min(this.#partition.to, all[at]?.first ?? Number.POSITIVE_INFINITY);
     return from < to ? { from, to } : undefined;
   }

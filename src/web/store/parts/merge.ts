@@ -72,26 +72,27 @@ function columnsOf({ shape }: Rows): ColumnName[] {
 }
 
 function addRest(rest: RowBuilder, rows: Rows, columns: readonly ColumnName[]): void {
-  const byRow: unknown[][] = [];
-  for (const [path, kind] of columns) {
-    const { repetitions, definitions, values } = rows.dataOf(path, kind);
-    const defined = 2 * listDepth(path) + 1;
-    // U+FFFD cannot be told from the surrogate that it has replaced.
-    const isAltered = shapeAt(rows.shape, path)!.isAltered === true;
-    for (let at = 0, row = -1, next = 0; at < definitions.length; at++) {
-      if (repetitions[at] === 0) row++;
-      if (definitions[at] !== defined) continue;
-      const value = values.at(next++)!;
-      byRow[row] ??= [];
-      byRow[row]!.push(
-        isAltered && kind === 'string' ? String(value).replaceAll('\ufffd', '\ud800') : leafOf(kind, value),
-      );
-    }
-  }
+  const readers = columns.map((column) => leavesByRow(rows, column));
   for (let row = 0; row < rows.rowCount; row++) {
-    for (const leaf of byRow[row] ?? []) rest.addToRest(leaf);
+    for (const addRow of readers) addRow(rest);
     rest.endRow();
   }
+}
+
+/** Each call adds the leaves of the next row. Decoding all at once would take ten times the column's size. */
+function leavesByRow(rows: Rows, [path, kind]: ColumnName): (rest: RowBuilder) => void {
+  const { repetitions, definitions, values } = rows.dataOf(path, kind);
+  const defined = 2 * listDepth(path) + 1;
+  // U+FFFD cannot be told from the surrogate that it has replaced.
+  const isAltered = kind === 'string' && shapeAt(rows.shape, path)!.isAltered === true;
+  let [at, next] = [0, 0];
+  return (rest) => {
+    do {
+      if (definitions[at] !== defined) continue;
+      const value = values.at(next++)!;
+      rest.addToRest(isAltered ? String(value).replaceAll('\ufffd', '\ud800') : leafOf(kind, value));
+    } while (++at < definitions.length && repetitions[at] !== 0);
+  };
 }
 
 function leafOf(kind: ValueKind, value: string | number): unknown {

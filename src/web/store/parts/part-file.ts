@@ -8,7 +8,7 @@ import { listDepth, type Path, type Shape } from '../columns/shape.ts';
 
 export const MAGIC = 'PAR1';
 /** Raise this when columns or words change. Parts of another format are built again. */
-export const FORMAT = 10;
+export const FORMAT = 11;
 /** The magic number, the length and checksum of the description, and the checksum of Parquet's footer. */
 export const HEAD_BYTES = 16;
 /** Maximum size of the descriptions that a thread keeps. */
@@ -90,7 +90,8 @@ export class PartFile implements Disposable {
     return new Column(chunk, this.bytesOf(chunk), listDepth(path), this.description.rowCount);
   }
 
-  bytesOf({ at, length, crc }: Section): Buffer {
+  /** Without `crc`, the caller checks the bytes. */
+  bytesOf({ at, length, crc }: Omit<Section, 'crc'> & Partial<Section>): Buffer {
     return this.#read(this.#dataAt + at, length, crc);
   }
 

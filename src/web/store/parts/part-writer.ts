@@ -4,7 +4,7 @@ import { ByteWriter } from 'hyparquet-writer/src/bytewriter.js';
 import { writeMetadata } from 'hyparquet-writer/src/metadata.js';
 import { Analyzer } from '../../values/index.ts';
 import type { ColumnData } from '../columns/levels.ts';
-import { type Chunk, encodeChunk } from '../columns/pages.ts';
+import { type Chunk, encodeChunk, type Section } from '../columns/pages.ts';
 import {
   columnName,
   type Kind,
@@ -139,11 +139,18 @@ class Layout {
     this.pieces.push(...pieces);
     this.#bytes += chunk.length;
     if (!hasWords) return chunk;
-    const { index, blocks, blockCount, filterCells } = encodeWords(values as Texts, this.#analyzer);
-    const words = { at: this.#bytes, length: index.length, crc: crc32c(index), blocks: blockCount, filterCells };
-    this.pieces.push(index, blocks);
-    this.#bytes += index.length + blocks.length;
-    return { ...chunk, words };
+    const { index, blocks, blockCount, filterCells, lengths } = encodeWords(values as Texts, this.#analyzer);
+    const words = { ...this.#section(index), blocks: blockCount, filterCells };
+    this.pieces.push(blocks);
+    this.#bytes += blocks.length;
+    const [first = 0] = lengths;
+    return { ...chunk, words, lengths: lengths.every((each) => each === first) ? first : this.#section(lengths) };
+  }
+
+  #section(bytes: Uint8Array): Section {
+    this.pieces.push(bytes);
+    this.#bytes += bytes.length;
+    return { at: this.#bytes - bytes.length, length: bytes.length, crc: crc32c(bytes) };
   }
 
   footer(dataAt: number): Buffer {

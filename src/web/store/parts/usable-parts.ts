@@ -1,7 +1,9 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { LRUCache } from 'lru-cache';
 import { isMissingPath } from '../../../base/index.ts';
 import type { SearchablePartition } from '../../api/index.ts';
 import type { ScanRange } from '../../scan/index.ts';
-import { hasDiverged, partsIn } from './names.ts';
+import { epochAt, hasDiverged, partsIn } from './names.ts';
 import { DamagedStoreError, type Description, describePart } from './part-file.ts';
 import { SCHEMAS_MAX } from './part-list.ts';
 
@@ -10,10 +12,21 @@ export interface StoredPartition extends SearchablePartition {
   readonly folder: string;
 }
 
+type Summary = Omit<Description, 'shape'>;
+
+/** By path. */
+const summaries = new LRUCache<string, Summary>({
+  maxSize: 50_000,
+  sizeCalculation: ({ schemas }) => 1 + schemas.length,
+});
+/** Time after which the other queries of this thread get a turn. */
+const TURN_MS = 10;
+
 /** A part, with those of its offsets that a query needs. */
 export interface UsablePart extends ScanRange {
   readonly path: string;
-  readonly description: Description;
+  /** A topic can have 40,000 parts, so their shapes are loaded only when they are read: see `describePart`. */
+  readonly summary: Summary;
   /** False: compaction may have removed some of its records, so its matches are only candidates. */
   readonly isExact: boolean;
 }
@@ -37,21 +50,36 @@ export async function usableParts(
   { fingerprintOf, onInvalid }: PartTools,
 ): Promise<UsablePart[]> {
   const byNumber = new Map(partitions.map((each) => [each.partition, each]));
-  const found = ranges.flatMap((range) => {
-    const own = byNumber.get(range.partition);
-    return own === undefined ? [] : partsFor(own, range, onInvalid);
-  });
-  const keys = new Set(found.flatMap(({ description }) => description.schemas.map(([key]) => key)));
+  const found: UsablePart[] = [];
+  let turnMs = performance.now();
+  for (const range of ranges)
+    for (const part of partsFor(byNumber.get(range.partition), range, onInvalid)) {
+      found.push(part);
+      if (performance.now() - turnMs > TURN_MS) turnMs = await nextTurn().then(() => performance.now());
+    }
+  const keys = new Set(found.flatMap(({ summary }) => summary.schemas.map(([key]) => key)));
   const current = new Map(await Promise.all([...keys].map(async (key) => [key, await fingerprintOf(key)] as const)));
-  return found.filter(({ description, path }) => {
-    const isCurrent = description.schemas.every(([key, fingerprint]) => current.get(key) === fingerprint);
+  return found.filter(({ summary, path }) => {
+    const isCurrent = summary.schemas.every(([key, fingerprint]) => current.get(key) === fingerprint);
     if (!isCurrent) onInvalid({ kind: 'outdated', path });
     return isCurrent;
   });
 }
 
-function partsFor(own: StoredPartition, range: ScanRange, onInvalid: PartTools['onInvalid']): UsablePart[] {
-  const found: UsablePart[] = [];
+function summaryOf(path: string): Summary {
+  const known = summaries.get(path);
+  if (known !== undefined) return known;
+  const { shape: _, ...summary } = describePart(path);
+  summaries.set(path, summary);
+  return summary;
+}
+
+function* partsFor(
+  own: StoredPartition | undefined,
+  range: ScanRange,
+  onInvalid: PartTools['onInvalid'],
+): Generator<UsablePart, void> {
+  if (own === undefined) return;
   for (const { path, first, next } of partsIn(own.folder)) {
     const [from, to] = [
       Math.max(first, range.from, own.from),
@@ -59,17 +87,18 @@ function partsFor(own: StoredPartition, range: ScanRange, onInvalid: PartTools['
     ];
     if (from >= to) continue;
     try {
-      const description = describePart(path);
-      if (description.schemas.length > SCHEMAS_MAX || hasDiverged(own, description)) continue;
-      const isExact = own.isExact && description.revision === own.revision;
-      found.push({ partition: range.partition, from, to, path, description, isExact });
+      const summary = summaryOf(path);
+      if (summary.schemas.length > SCHEMAS_MAX || hasDiverged(own, summary)) continue;
+      // Of a part that ends behind the log, only the last epoch is known, so the log's must be that one.
+      if (next > own.to && epochAt(own, own.to - 1) !== summary.epoch) continue;
+      const isExact = own.isExact && summary.revision === own.revision;
+      yield { partition: range.partition, from, to, path, summary, isExact };
     } catch (error) {
       // A missing part was just merged or deleted.
       if (error instanceof DamagedStoreError) onInvalid({ kind: 'damaged', path });
       else if (!isMissingPath(error)) throw error;
     }
   }
-  return found;
 }
 
 /** The offsets of the ranges that are not covered. */

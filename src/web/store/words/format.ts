@@ -2,6 +2,7 @@
 //
 // index   for each block its end and its checksum in four bytes each; a Bloom filter of all words, if there are
 //         several blocks; and the first word of each block as in `Texts`
+// lengths for each text its number of words that count for scores, up to 255; nothing if all have the same
 // block   words in the order of their bytes, each with:
 //           varint  the number of bytes that it shares with the word before it in the block
 //           varint  the number of its other bytes, and these

@@ -1,4 +1,12 @@
-import { type Analyzer, DATE_MARK, dateOf, isText, mayBeDate, WORD_LENGTH_MAX } from '../../values/index.ts';
+import {
+  type Analyzer,
+  COLOUR_MARK,
+  DATE_MARK,
+  dateOf,
+  isText,
+  mayBeDate,
+  WORD_LENGTH_MAX,
+} from '../../values/index.ts';
 import { TextTable } from '../columns/text-table.ts';
 import { grown } from '../columns/texts.ts';
 
@@ -27,7 +35,7 @@ function classesOf(analyzer: Analyzer): Uint8Array {
   return known.get(analyzer.name)!;
 }
 
-/** Finds `Analyzer.tokens` in bytes, without a string for a text or a word in ASCII. A date has the token DATE_MARK. */
+/** Finds `Analyzer.tokens` in bytes, without a string for a text or a word in ASCII. It adds DATE_MARK and COLOUR_MARK. */
 export class Splitter {
   readonly tokens = new TextTable();
   /** The numbers of the tokens of the last text. */
@@ -49,6 +57,7 @@ export class Splitter {
     if ((date === undefined || isText(date)) && !this.#addWords(bytes, from, to)) {
       this.#count = 0;
       this.#analyze(bytes, from, to);
+      this.#add(this.tokens.numberOfString(COLOUR_MARK));
     }
     if (date !== undefined && dateOf(date) !== undefined) this.#add(this.tokens.numberOfString(DATE_MARK));
     return this.#count;

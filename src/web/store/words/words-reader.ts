@@ -1,44 +1,33 @@
-import { firstNumbers } from '../columns/column.ts';
-import type { Chunk, Section } from '../columns/pages.ts';
+import { crc32c } from '@node-rs/crc32';
+import type { Chunk } from '../columns/pages.ts';
 import { Texts } from '../columns/texts.ts';
-import { bitmapBytes, filterBits, filterCell, filterHash, isBitmap, NO_POSITION } from './format.ts';
+import type { PartFile } from '../parts/part-file.ts';
+import { filterBits, filterCell, filterHash } from './format.ts';
+import { type Found, type List, lengthsOf, TextSet, textsOf, visitBlock, word } from './lists.ts';
+import { NO_PLACE, phraseIn, placesIn } from './phrases.ts';
 import { compareBytes } from './sorting.ts';
 
-/** More than the bytes of any word. */
-const word = new Uint8Array(4_096);
+/** The blocks of many words are read in pieces of this size. */
+const PIECE_BYTES = 65_536;
 const NONE = new Int32Array(0);
-const ANYWHERE = 0x7fff;
-const NO_PLACE = -1;
-/** The number of bits that are set in each byte. */
-const BITS = new Uint8Array(256).map((_, byte) => byte.toString(2).replaceAll('0', '').length);
-
-/** Positions in `Column.values`, in ascending order. */
-export interface Found {
-  readonly texts: Int32Array;
-  /** Those of them that need no look at the text. The same array if that holds for all. */
-  readonly sure: Int32Array;
-}
-
-/** The texts of one word. */
-interface List {
-  readonly count: number;
-  readonly bytes: Uint8Array;
-  /** One for each text, or one for all. */
-  readonly positions: Uint8Array;
-}
+const ALWAYS = (_length: number): boolean => true;
+/** Judges the first `length` bytes as a word. 'sure': its texts match. 'maybe': they need a look. */
+export type WordTest = (bytes: Buffer, length: number) => 'sure' | 'maybe' | 'no';
 
 /** Looks up the words of one column: see format.ts. Its methods throw what `read` throws. */
 export class Words {
-  readonly #read: (section: Section) => Buffer;
+  readonly #read: PartFile['bytesOf'];
   readonly #index: Buffer;
   readonly #filter: Buffer;
   readonly #firstWords: Texts;
   readonly #blocksAt: number;
   readonly #textCount: number;
+  readonly #lengths: Chunk['lengths'];
   #onlyBlock: Buffer | undefined;
 
-  constructor({ words, dictionary, values }: Chunk, read: (section: Section) => Buffer) {
+  constructor({ words, lengths, dictionary, values }: Chunk, read: PartFile['bytesOf']) {
     this.#read = read;
+    this.#lengths = lengths;
     this.#index = read(words!);
     const wordsAt = 8 * words!.blocks + 4 * words!.filterCells;
     this.#filter = this.#index.subarray(8 * words!.blocks, wordsAt);
@@ -64,59 +53,38 @@ export class Words {
       this.#visit(words[at]!, false, (list) => lists.push([list, at]));
       if (lists.length === before) return { texts: NONE, sure: NONE };
     }
-    if (!isPrefix && lists.length > 1) return this.#phrase(lists);
-    const bitmap = isPrefix ? this.#withPrefix(words.at(-1)!) : undefined;
-    if (lists.length === 0) {
-      const texts = bitmap === undefined ? NONE : fromBitmap(bitmap, Math.min(this.#textCount, bitmap.count));
-      return { texts, sure: texts };
-    }
-    if (isPrefix) {
-      const texts = bitmap === undefined ? NONE : this.#phrase(lists).texts.filter((text) => hasBit(bitmap, text));
-      return { texts, sure: NONE };
-    }
-    const texts = this.#textsOf(lists[0]![0]);
-    return { texts, sure: texts };
+    if (!isPrefix && lists.length > 1) return phraseIn(lists, this.#textCount);
+    const texts = isPrefix ? this.findEach(words.at(-1)!).texts : textsOf(lists[0]![0], this.#textCount);
+    if (!isPrefix || lists.length === 0) return { texts, sure: texts };
+    const before = phraseIn(lists, this.#textCount).texts;
+    const places = placesIn(before, before.length, texts);
+    return { texts: before.filter((_, at) => places[at] !== NO_PLACE), sure: NONE };
   }
 
-  #withPrefix(prefix: string): (Uint8Array & { count: number }) | undefined {
-    let bitmap: (Uint8Array & { count: number }) | undefined;
-    this.#visit(prefix, true, ({ count, bytes }) => {
-      bitmap ??= Object.assign(new Uint8Array(bitmapBytes(this.#textCount)), { count: 0 });
-      bitmap.count += count;
-      if (isBitmap(count, this.#textCount)) for (let at = 0; at < bytes.length; at++) bitmap[at]! |= bytes[at]!;
-      else for (const text of fromGaps(bytes, count)) bitmap[text >> 3]! |= 1 << (text & 7);
-    });
-    return bitmap;
-  }
-
-  /** Each list comes with the position of its word in the phrase. */
-  #phrase(lists: [List, number][]): Found {
-    lists.sort(([a], [b]) => a.count - b.count);
-    const [first] = lists[0]!;
-    const texts = this.#textsOf(first);
-    const starts = new Int16Array(texts.length).fill(ANYWHERE);
-    const doubts = new Uint8Array(texts.length);
-    let count = texts.length;
-    for (const [list, at] of lists) {
-      // The words of a log's templates are in the same texts, and their lists need not be decoded again.
-      const isSame = count === first.count && list.count === count && Buffer.compare(list.bytes, first.bytes) === 0;
-      let places = firstNumbers(count);
-      if (!isSame && isBitmap(list.count, this.#textCount)) places = placesInBitmap(texts, count, list.bytes);
-      else if (!isSame) places = placesInGaps(texts, count, list);
-      count = keepAligned({ texts, starts, doubts }, count, places, list.positions, at);
-    }
-    const found = texts.subarray(0, count);
-    return {
-      texts: found,
-      sure: doubts.subarray(0, count).includes(1) ? found.filter((_, at) => doubts[at] === 0) : found,
+  /** The texts that have a word which begins with `start` and passes the test. */
+  findEach(start: string, test?: WordTest): Found {
+    const [sure, all] = [new TextSet(this.#textCount), new TextSet(this.#textCount)];
+    let verdict: ReturnType<WordTest> = 'sure';
+    const isWanted = (length: number): boolean => {
+      verdict = test?.(word, length) ?? 'sure';
+      return verdict !== 'no';
     };
+    this.#visit(start, true, (list) => (verdict === 'sure' ? sure : all).add(list), isWanted);
+    const texts = sure.texts();
+    return { texts: all.count === 0 ? texts : all.addAll(sure).texts(), sure: texts };
   }
 
-  #textsOf({ count, bytes }: List): Int32Array {
-    return isBitmap(count, this.#textCount) ? fromBitmap(bytes, count) : fromGaps(bytes, count);
+  /** For each text: 0 if it lacks the word, MANY if it may have it several times, and otherwise its number of words plus 1. */
+  lengthsWith(text: string): Uint16Array | undefined {
+    let found: Uint16Array | undefined;
+    this.#visit(text, false, (list) => {
+      const lengths = typeof this.#lengths === 'object' ? this.#read(this.#lengths) : Uint8Array.of(this.#lengths!);
+      found = lengthsOf(textsOf(list, this.#textCount), list.positions, lengths, this.#textCount);
+    });
+    return found;
   }
 
-  #visit(text: string, isPrefix: boolean, visit: (list: List) => void): void {
+  #visit(text: string, isPrefix: boolean, visit: (list: List) => void, isWanted = ALWAYS): void {
     const wanted = bytesOf(text);
     if (!isPrefix && this.#lacks(wanted)) return;
     const firsts = this.#firstWords;
@@ -127,9 +95,35 @@ export class Words {
         low = middle + 1;
       else high = middle;
     }
-    if (!isPrefix && low > 0) visitBlock(this.#block(low - 1), wanted, false, visit);
-    for (let block = Math.max(0, low - 1); isPrefix && block < firsts.length; block++)
-      if (!visitBlock(this.#block(block), wanted, true, visit)) return;
+    if (!isPrefix && low > 0) visitBlock(this.#block(low - 1), wanted, false, visit, isWanted);
+    if (!isPrefix) return;
+    for (const block of this.#blocksFrom(Math.max(0, low - 1)))
+      if (!visitBlock(block, wanted, true, visit, isWanted)) return;
+  }
+
+  /** Most prefixes end in their first block. */
+  *#blocksFrom(first: number): Generator<Buffer, void> {
+    const count = this.#firstWords.length;
+    if (first < count) yield this.#block(first);
+    for (let from = first + 1, to = from; from < count; from = to) {
+      const start = this.#startOf(from);
+      do to++;
+      while (to < count && to - from < from - first && this.#startOf(to) - start < PIECE_BYTES);
+      const piece = this.#read({ at: this.#blocksAt + start, length: this.#startOf(to) - start });
+      for (let number = from; number < to; number++) {
+        const block = piece.subarray(this.#startOf(number) - start, this.#startOf(number + 1) - start);
+        // Reading it by itself reports the damage.
+        yield crc32c(block) === this.#crcOf(number) ? block : this.#block(number);
+      }
+    }
+  }
+
+  #startOf(block: number): number {
+    return block === 0 ? 0 : this.#index.readUInt32LE(8 * block - 8);
+  }
+
+  #crcOf(block: number): number {
+    return this.#index.readUInt32LE(8 * block + 4);
   }
 
   /** Most parts lack a rare word, and need not be read for it. */
@@ -142,10 +136,8 @@ export class Words {
 
   #block(number: number): Buffer {
     if (this.#onlyBlock !== undefined) return this.#onlyBlock;
-    const index = this.#index;
-    const from = number === 0 ? 0 : index.readUInt32LE(8 * number - 8);
-    const length = index.readUInt32LE(8 * number) - from;
-    const block = this.#read({ at: this.#blocksAt + from, length, crc: index.readUInt32LE(8 * number + 4) });
+    const [from, to] = [this.#startOf(number), this.#startOf(number + 1)];
+    const block = this.#read({ at: this.#blocksAt + from, length: to - from, crc: this.#crcOf(number) });
     if (this.#firstWords.length === 1) this.#onlyBlock = block;
     return block;
   }
@@ -157,110 +149,4 @@ let lastWord = { text: '', bytes: Buffer.alloc(0) };
 function bytesOf(text: string): Buffer {
   if (text !== lastWord.text) lastWord = { text, bytes: Buffer.from(text) };
   return lastWord.bytes;
-}
-
-/** Where the varint ended that `numberAt` has read last. */
-let end = 0;
-
-function numberAt(bytes: Uint8Array, from: number): number {
-  let number = 0;
-  let at = from;
-  let shift = 0;
-  for (; bytes[at]! >= 128; shift += 7) number |= (bytes[at++]! & 127) << shift;
-  end = at + 1;
-  return number | (bytes[at]! << shift);
-}
-
-/** Returns whether the next block can have more of the words. */
-function visitBlock(block: Uint8Array, wanted: Uint8Array, isPrefix: boolean, visit: (list: List) => void): boolean {
-  for (let at = 0; at < block.length; ) {
-    let length = numberAt(block, at);
-    const more = numberAt(block, end);
-    for (at = end; at < end + more; at++) word[length++] = block[at]!;
-    const head = numberAt(block, at);
-    const count = head >> 1;
-    const single = end;
-    const size = numberAt(block, single);
-    const from = count === 1 ? single : end;
-    const to = count === 1 ? end : end + size;
-    at = to + ((head & 1) === 1 ? count : 1);
-    const order = compareBytes(word, 0, isPrefix ? Math.min(length, wanted.length) : length, wanted, 0, wanted.length);
-    if (order === 0) visit({ count, bytes: block.subarray(from, to), positions: block.subarray(to, at) });
-    if (order > 0 || (order === 0 && !isPrefix)) return false;
-  }
-  return true;
-}
-
-function fromGaps(bytes: Uint8Array, count: number): Int32Array {
-  const texts = new Int32Array(count);
-  for (let index = 0, at = 0, text = 0; index < count; index++) {
-    if (bytes[at]! < 128) text += bytes[at++]!;
-    else {
-      text += numberAt(bytes, at);
-      at = end;
-    }
-    texts[index] = text;
-  }
-  return texts;
-}
-
-function fromBitmap(bitmap: Uint8Array, countMax: number): Int32Array {
-  const texts = new Int32Array(countMax);
-  let count = 0;
-  for (let at = 0; at < bitmap.length; at++)
-    for (let bits = bitmap[at]!; bits !== 0; bits &= bits - 1) texts[count++] = 8 * at + 31 - Math.clz32(bits & -bits);
-  return texts.subarray(0, count);
-}
-
-function hasBit(bitmap: Uint8Array, at: number): boolean {
-  return (bitmap[at >> 3]! & (1 << (at & 7))) !== 0;
-}
-
-/** Where each of the first `count` texts stands in a list, or NO_PLACE. */
-function placesInBitmap(texts: Int32Array, count: number, bitmap: Uint8Array): Int32Array {
-  const places = new Int32Array(count);
-  for (let at = 0, byte = 0, before = 0; at < count; at++) {
-    const text = texts[at]!;
-    for (; byte < text >> 3; byte++) before += BITS[bitmap[byte]!]!;
-    places[at] = hasBit(bitmap, text) ? before + BITS[bitmap[byte]! & ((1 << (text & 7)) - 1)]! : NO_PLACE;
-  }
-  return places;
-}
-
-function placesInGaps(texts: Int32Array, count: number, list: List): Int32Array {
-  const own = fromGaps(list.bytes, list.count);
-  const places = new Int32Array(count);
-  for (let at = 0, place = 0; at < count; at++) {
-    while (place < own.length - 1 && own[place]! < texts[at]!) place++;
-    places[at] = own[place] === texts[at] ? place : NO_PLACE;
-  }
-  return places;
-}
-
-/** The texts that can have a phrase, where it begins in each, and whether one of its words has no position there. */
-interface Phrases {
-  readonly texts: Int32Array;
-  readonly starts: Int16Array;
-  readonly doubts: Uint8Array;
-}
-
-/** Keeps those of the first `count` texts that have one more word, at `distance` from the phrase's beginning. Returns their number. */
-function keepAligned(
-  { texts, starts, doubts }: Phrases,
-  count: number,
-  places: Int32Array,
-  positions: Uint8Array,
-  distance: number,
-): number {
-  let kept = 0;
-  for (let at = 0; at < count; at++) {
-    if (places[at] === NO_PLACE) continue;
-    const position = positions[positions.length === 1 ? 0 : places[at]!]!;
-    const start = position === NO_POSITION ? starts[at]! : position - distance;
-    if (start < 0 || (starts[at] !== ANYWHERE && starts[at] !== start)) continue;
-    texts[kept] = texts[at]!;
-    doubts[kept] = doubts[at]! | Number(position === NO_POSITION);
-    starts[kept++] = start;
-  }
-  return kept;
 }

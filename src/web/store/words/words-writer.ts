@@ -1,5 +1,5 @@
 import { crc32c } from '@node-rs/crc32';
-import { type Analyzer, stemOf } from '../../values/index.ts';
+import { type Analyzer, COLOUR_MARK, DATE_MARK, isStopWord, stemOf } from '../../values/index.ts';
 import { TextTable } from '../columns/text-table.ts';
 import { grown, Texts } from '../columns/texts.ts';
 import { bitmapBytes, filterBits, filterCell, filterCells, filterHash, isBitmap, NO_POSITION } from './format.ts';
@@ -14,6 +14,7 @@ export interface EncodedWords {
   readonly blocks: Buffer;
   readonly blockCount: number;
   readonly filterCells: number;
+  readonly lengths: Uint8Array;
 }
 
 /** Where words occur. An occurrence is 256 times its text plus its position; a part has fewer than 2^24 texts. */
@@ -21,17 +22,18 @@ interface Occurrences {
   readonly words: Texts;
   /** Pairs of a word and an occurrence, in the order of the texts. */
   readonly pairs: Int32Array;
+  readonly lengths: Uint8Array;
 }
 
 /** See format.ts. */
 export function encodeWords(texts: Texts, analyzer: Analyzer): EncodedWords {
-  const { words, pairs } = occurrencesIn(texts, analyzer);
+  const { words, pairs, lengths } = occurrencesIn(texts, analyzer);
   const starts = new Int32Array(words.length + 2);
   const occurrences = byWord(pairs, starts);
   const writer = new BlockWriter(words, occurrences, texts.length);
   const order = sortedTexts(words);
   for (let at = 0; at < order.length; at++) writer.add(order[at]!, starts[order[at]!]!, starts[order[at]! + 1]!);
-  return writer.finish();
+  return { ...writer.finish(), lengths };
 }
 
 function occurrencesIn(texts: Texts, analyzer: Analyzer): Occurrences {
@@ -42,6 +44,10 @@ function occurrencesIn(texts: Texts, analyzer: Analyzer): Occurrences {
   /** By word: the end of its last pair. */
   let lasts = new Int32Array(64);
   let end = 0;
+  const lengths = new Uint8Array(texts.length);
+  /** By word: 1 for marks and stop words. */
+  const uncounted: number[] = [];
+  const words = (stems ?? splitter.tokens).texts;
   for (let text = 0; text < texts.length; text++) {
     const count = splitter.split(texts.bytes, texts.startOf(text), texts.endOf(text));
     const { found } = splitter;
@@ -50,9 +56,12 @@ function occurrencesIn(texts: Texts, analyzer: Analyzer): Occurrences {
       stemOfToken.push(stems.numberOfString(stemOf(tokens.at(stemOfToken.length))));
     if (end + 2 * count > pairs.length) pairs = grown(pairs, end + 2 * count);
     if (tokens.length > lasts.length) lasts = grown(lasts, tokens.length);
+    while (uncounted.length < words.length) uncounted.push(Number(isUncounted(words, uncounted.length)));
     const begin = end;
+    let length = count;
     for (let position = 0; position < count; position++) {
       const word = stems === undefined ? found[position]! : stemOfToken[found[position]!]!;
+      length -= uncounted[word]!;
       if (lasts[word]! > begin) pairs[lasts[word]! - 1]! |= NO_POSITION;
       else {
         pairs[end++] = word;
@@ -60,8 +69,16 @@ function occurrencesIn(texts: Texts, analyzer: Analyzer): Occurrences {
         lasts[word] = end;
       }
     }
+    lengths[text] = Math.min(length, 255);
   }
-  return { words: (stems ?? splitter.tokens).texts, pairs: pairs.subarray(0, end) };
+  return { words, pairs: pairs.subarray(0, end), lengths };
+}
+
+function isUncounted(words: Texts, at: number): boolean {
+  // All marks begin with this byte.
+  if (words.bytes[words.startOf(at)] !== 0xc2) return false;
+  const word = words.at(at);
+  return word === DATE_MARK || word === COLOUR_MARK || isStopWord(word);
 }
 
 /** A counting sort. Afterwards the occurrences of a word begin at its number in `starts`. */
@@ -119,7 +136,7 @@ class BlockWriter {
     for (let at = from; at < (hasPositions ? to : from + 1); at++) this.#bytes[this.#at++] = occurrences[at]!;
   }
 
-  finish(): EncodedWords {
+  finish(): Omit<EncodedWords, 'lengths'> {
     this.#endBlock();
     const blockCount = this.#firstWords.length;
     const filter = blockCount > 1 ? filterOf(this.#words) : new Int32Array(0);

@@ -16,6 +16,8 @@ export class MemoryLog {
   readonly records: (RecordInput | undefined)[] = [];
   /** What the leader knows to be committed. */
   known = Number.POSITIVE_INFINITY;
+  /** The offset of a batch whose records cannot be decoded. */
+  unreadable = -1;
   /** Replaces what the server would say. */
   facts: Partial<StoredPartition> = {};
   /** Parts that the indexer or a search has found damaged. */
@@ -112,6 +114,7 @@ export class MemoryLog {
     const record = this.records[offset];
     const batch = record && buildBatch([{ timestamp: offset, ...record }]);
     batch?.writeBigInt64BE(BigInt(offset), 0);
+    if (offset === this.unreadable) batch?.fill(0xff, 61);
     return batch;
   }
 }

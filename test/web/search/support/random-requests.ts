@@ -43,6 +43,16 @@ export function randomQuery(dice: Dice, timesMs: readonly number[], depth = 0): 
     () => ({ prefix: { [field]: word.slice(0, 1 + dice.below(4)) } }),
     () => ({ prefix: { [field]: { value: word.slice(0, 1 + dice.below(4)), case_insensitive: true } } }),
     () => ({ wildcard: { [field]: `${word.slice(0, 2)}*${word.slice(-1)}` } }),
+    () => {
+      const [text, from] = [someText(dice), dice.below(6)];
+      const value = `${from > 0 ? '*' : ''}${text.slice(from, from + 1 + dice.below(8)).toWellFormed()}${dice.pick(['*', '?', '?*', ''])}`;
+      return { wildcard: { [field]: { value, case_insensitive: dice.below(2) === 0 } } };
+    },
+    () => ({
+      regexp: {
+        [field]: `${dice.pick(['', '.*', '.?'])}${word.replace(/\W/g, '.').slice(dice.below(2))}${dice.pick(['', '?', '.*', '|x'])}`,
+      },
+    }),
     () => ({
       range: {
         [dice.pick(FIELDS)]: dice.pick<object>([{ gte: 1 }, { gt: -1, lte: 42 }, { lt: 'b' }, { gte: '2026-03-01' }]),

@@ -1,0 +1,132 @@
+// Decodes the blocks of words, and the lists of their texts: see format.ts.
+import { bitmapBytes, isBitmap, NO_POSITION } from './format.ts';
+import { compareBytes } from './sorting.ts';
+
+/** The word that `visitBlock` has reached. It has more bytes than any. */
+export const word = Buffer.alloc(4_096);
+/** See `Words.lengthsWith`. */
+export const MANY = 257;
+
+/** Positions in `Column.values`, in ascending order. */
+export interface Found {
+  readonly texts: Int32Array;
+  /** Those of them that need no look at the text. The same array if that holds for all. */
+  readonly sure: Int32Array;
+}
+
+/** The texts of one word. */
+export interface List {
+  readonly count: number;
+  readonly bytes: Uint8Array;
+  /** One for each text, or one for all. */
+  readonly positions: Uint8Array;
+}
+
+/** Where the varint ended that `numberAt` has read last. */
+let end = 0;
+
+function numberAt(bytes: Uint8Array, from: number): number {
+  let number = 0;
+  let at = from;
+  let shift = 0;
+  for (; bytes[at]! >= 128; shift += 7) number |= (bytes[at++]! & 127) << shift;
+  end = at + 1;
+  return number | (bytes[at]! << shift);
+}
+
+/** Returns whether the next block can have more of the words. */
+export function visitBlock(
+  block: Uint8Array,
+  wanted: Uint8Array,
+  isPrefix: boolean,
+  visit: (list: List) => void,
+  isWanted: (length: number) => boolean,
+): boolean {
+  for (let at = 0; at < block.length; ) {
+    let length = numberAt(block, at);
+    const more = numberAt(block, end);
+    for (at = end; at < end + more; at++) word[length++] = block[at]!;
+    const head = numberAt(block, at);
+    const count = head >> 1;
+    const single = end;
+    const size = numberAt(block, single);
+    const from = count === 1 ? single : end;
+    const to = count === 1 ? end : end + size;
+    at = to + ((head & 1) === 1 ? count : 1);
+    const order = compareBytes(word, 0, isPrefix ? Math.min(length, wanted.length) : length, wanted, 0, wanted.length);
+    if (order === 0 && isWanted(length))
+      visit({ count, bytes: block.subarray(from, to), positions: block.subarray(to, at) });
+    if (order > 0 || (order === 0 && !isPrefix)) return false;
+  }
+  return true;
+}
+
+export function textsOf({ count, bytes }: List, textCount: number): Int32Array {
+  return isBitmap(count, textCount) ? fromBitmap(bytes, count) : fromGaps(bytes, count);
+}
+
+function fromGaps(bytes: Uint8Array, count: number): Int32Array {
+  const texts = new Int32Array(count);
+  for (let index = 0, at = 0, text = 0; index < count; index++) {
+    if (bytes[at]! < 128) text += bytes[at++]!;
+    else {
+      text += numberAt(bytes, at);
+      at = end;
+    }
+    texts[index] = text;
+  }
+  return texts;
+}
+
+function fromBitmap(bitmap: Uint8Array, countMax: number): Int32Array {
+  const texts = new Int32Array(countMax);
+  let count = 0;
+  for (let at = 0; at < bitmap.length; at++)
+    for (let bits = bitmap[at]!; bits !== 0; bits &= bits - 1) texts[count++] = 8 * at + 31 - Math.clz32(bits & -bits);
+  return texts.subarray(0, count);
+}
+
+/** The union of lists. */
+export class TextSet {
+  /** At least the number of its texts. */
+  count = 0;
+  readonly #textCount: number;
+  #bitmap = new Uint8Array(0);
+
+  constructor(textCount: number) {
+    this.#textCount = textCount;
+  }
+
+  add({ count, bytes }: Pick<List, 'count' | 'bytes'>, isBits = isBitmap(count, this.#textCount)): void {
+    if (this.count === 0) this.#bitmap = new Uint8Array(bitmapBytes(this.#textCount));
+    const bitmap = this.#bitmap;
+    this.count += count;
+    if (isBits) for (let at = 0; at < bytes.length; at++) bitmap[at]! |= bytes[at]!;
+    else for (const text of fromGaps(bytes, count)) bitmap[text >> 3]! |= 1 << (text & 7);
+  }
+
+  addAll(other: TextSet): this {
+    this.add({ count: other.count, bytes: other.#bitmap }, true);
+    return this;
+  }
+
+  texts(): Int32Array {
+    return fromBitmap(this.#bitmap, Math.min(this.#textCount, this.count));
+  }
+}
+
+/** `positions` and `lengths` can have one entry for all. */
+export function lengthsOf(
+  texts: Int32Array,
+  positions: Uint8Array,
+  lengths: Uint8Array,
+  textCount: number,
+): Uint16Array {
+  const found = new Uint16Array(textCount);
+  for (let at = 0; at < texts.length; at++) {
+    const text = texts[at]!;
+    const isOnce = positions[positions.length === 1 ? 0 : at] !== NO_POSITION;
+    found[text] = isOnce ? 1 + lengths[lengths.length === 1 ? 0 : text]! : MANY;
+  }
+  return found;
+}
