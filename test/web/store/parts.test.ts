@@ -155,7 +155,7 @@ test('any flipped byte is noticed', () => {
           file.bytesOf(chunk);
           if (chunk.words) new Words(chunk, (section) => file.bytesOf(section)).find([''], true);
         }
-      file.checkFooter();
+      file.check([]);
     };
     assert.throws(readAll, DamagedStoreError, `byte ${at}`);
   }

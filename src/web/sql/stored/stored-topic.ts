@@ -103,10 +103,7 @@ export class StoredTopic {
   /** DuckDB verifies no checksums, and a disk can change a file at any time. */
   #check(part: DescribedPart, used: readonly UsedColumn[]): void {
     const chunks = used.flatMap(({ path, kind }) => shapeAt(part.description.shape, path)?.columns[kind] ?? []);
-    this.#read(part, (file) => {
-      file.checkFooter();
-      for (const chunk of new Set(chunks)) file.bytesOf(chunk);
-    });
+    this.#read(part, (file) => file.check(new Set(chunks)));
   }
 
   #read<Result>(part: DescribedPart, read: (file: PartFile) => Result): Result {

@@ -58,6 +58,9 @@ interface Head {
 /** By path. Parts never change, and their names are not used again. */
 const heads = new LRUCache<string, Head>({ maxSize: CACHE_BYTES, sizeCalculation: ({ dataAt }) => dataAt });
 
+/** For bytes that are only checked. It stays in the processor's cache. */
+const piece = Buffer.allocUnsafeSlow(2 ** 17);
+
 /** Throws DamagedStoreError, and errors of the file system. */
 export function describePart(path: string): Description {
   const known = heads.get(path);
@@ -95,10 +98,20 @@ export class PartFile implements Disposable {
     return this.#read(this.#dataAt + at, length, crc);
   }
 
-  /** Checks the footer, which only DuckDB reads. */
-  checkFooter(): void {
-    const at = this.#dataAt + this.description.dataBytes;
-    this.#read(at, Math.max(0, fstatSync(this.#handle).size - at), this.#read(0, HEAD_BYTES).readUInt32LE(12));
+  /** Checks sections that only DuckDB reads, and the footer. */
+  check(sections: Iterable<Section>): void {
+    const at = this.description.dataBytes;
+    const length = Math.max(0, fstatSync(this.#handle).size - this.#dataAt - at);
+    for (const section of [...sections, { at, length, crc: this.#read(0, HEAD_BYTES).readUInt32LE(12) }]) {
+      let crc = 0;
+      for (let done = 0; done < section.length; done += piece.length) {
+        const bytes = piece.subarray(0, section.length - done);
+        if (readSync(this.#handle, bytes, 0, bytes.length, this.#dataAt + section.at + done) < bytes.length)
+          throw this.#damage();
+        crc = crc32c(bytes, crc);
+      }
+      if (crc !== section.crc) throw this.#damage();
+    }
   }
 
   [Symbol.dispose](): void {
