@@ -107,17 +107,15 @@ function latencyRows(name: string): Row[] {
 /** The loads on one node whose CPU time is measured. */
 const ONE_NODE_LOADS = published.filter(({ setup, metrics }) => setup === 'one node' && 'cpu' in metrics);
 
-/** Geometric mean of a side's CPU time relative to Kafka's. A replay writes nothing, so its default stands for caching. */
-function meanCpu(results: Results, side: Side): string {
-  const logarithms = ONE_NODE_LOADS.map(({ name, sides }) =>
-    Math.log(
-      middle(results, name, 'cpu', sides.includes(side) ? side : 'chronik') / middle(results, name, 'cpu', 'kafka'),
-    ),
+/** Geometric mean of Chronik's CPU time relative to Kafka's. */
+function meanCpu(results: Results): string {
+  const logarithms = ONE_NODE_LOADS.map(({ name }) =>
+    Math.log(middle(results, name, 'cpu') / middle(results, name, 'cpu', 'kafka')),
   );
   const mean = Math.exp(logarithms.reduce((sum, each) => sum + each) / logarithms.length);
   if (Number.isNaN(mean)) return 'a broker fell behind';
   const isUnsettled = ONE_NODE_LOADS.some(
-    ({ name }) => mark(results, name, 'cpu', 'kafka') + mark(results, name, 'cpu', side),
+    ({ name }) => mark(results, name, 'cpu', 'kafka') + mark(results, name, 'cpu', 'chronik'),
   );
   return `${show(100 * mean, 0)} %${isUnsettled ? ' †' : ''}`;
 }
@@ -222,40 +220,27 @@ function pageSection(results: Results): string {
   ].join('\n\n');
 }
 
-function readmeSection(results: Results): string {
-  const row = (title: string, name: string, figure: string, sides: readonly Side[] = ['chronik', 'kafka']) => {
+/** The rows of `current` that compare with OpenSearch are measured by bench/logs.ts, and stay. */
+function readmeSection(results: Results, current: string): string {
+  const row = (title: string, name: string, figure: string) => {
     const { digits, unit } = scenarioOf(name).metrics[figure]!;
-    const cells = sides.map((side) => {
+    const cells = (['chronik', 'kafka'] as const).map((side) => {
       const value = middle(results, name, figure, side);
       return Number.isNaN(value) ? 'fell behind' : `${show(value, digits)} ${unit}${mark(results, name, figure, side)}`;
     });
-    return [title, ...cells];
+    return [title, ...cells, ''];
   };
   const { cores, kafka } = results['start']!.machine;
-  const figures = table(
-    [`[Measured](docs/performance.md) on ${cores} shared cores`, 'Chronik', `Apache Kafka ${kafka}`],
+  const ofKafka = table(
+    [`[Measured](docs/performance.md) on ${cores} shared cores`, 'Chronik', `Apache Kafka ${kafka}`, 'OpenSearch 3.5'],
     [
       row('Start to first response', 'start', 'start'),
       row('Memory under load (Kafka with its default 1 GB heap)', 'sustained', 'memory'),
-      row('Sustained writes of 1 producer; by default only Chronik syncs first', 'sustained', 'throughput'),
-      row(`The same on ${LIMITED_DISK}`, 'limited-disk', 'throughput'),
-      row('Sustained writes if neither syncs before it acknowledges', 'sustained', 'throughput', ['caching', 'kafka']),
-      [
-        `CPU time over ${ONE_NODE_LOADS.length} loads on one node, geometric mean`,
-        meanCpu(results, 'chronik'),
-        '100 %',
-      ],
-      ['The same if neither syncs', meanCpu(results, 'caching'), '100 %'],
-      row('A burst of 16 producers on three nodes', 'cluster-16', 'throughput'),
-      row('The same if neither syncs', 'cluster-16', 'throughput', ['caching', 'kafka']),
-      row('The same if both sync', 'cluster-16', 'throughput', ['chronik', 'flushing']),
-      row('Small JSON records with lz4 on one node', 'lz4', 'throughput'),
-      row('Replay of 48 partitions', 'consume', 'throughput'),
-      row('End-to-end median on one node, 10 MB/s', 'latency', 'p50'),
-      row('End-to-end p99 on three nodes, 1 MB/s of JSON', 'cluster-latency', 'p99'),
-      row("A producer's pause after `kill -9` of its leader", 'failover', 'gap'),
+      [`CPU time over ${ONE_NODE_LOADS.length} loads on one node, geometric mean`, meanCpu(results), '100 %', ''],
+      row(`Sustained writes on ${LIMITED_DISK}`, 'limited-disk', 'throughput'),
     ],
   );
+  const figures = [ofKafka, ...(current.match(/^\|[^|]+\|[^|]+\| +\|[^|]+\|$/gm) ?? [])].join('\n');
   return figures.includes('†')
     ? `${figures}\n\n† The broker had not settled after its warm-up, and may improve.`
     : figures;
@@ -290,7 +275,7 @@ export function publishedFiles(results: Results, read: (path: string) => string)
   };
   return Object.fromEntries([
     withSection('docs/performance.md', pageSection(results)),
-    withSection('README.md', readmeSection(results)),
+    withSection('README.md', readmeSection(results, read('README.md'))),
     [`docs/${CHART}`, chartOf(results)],
   ]);
 }

@@ -52,9 +52,9 @@ test('the page names the broker that is ahead: with more throughput, or with les
 
 test("the README's mean of the CPU time is geometric, and unknown if a broker fell behind", () => {
   const results = completeResults();
-  results['lz4']!.sides.caching!.measured.fill({ throughput: 1, cpu: 2 / 2 ** 9 });
+  results['lz4']!.sides.chronik!.measured.fill({ throughput: 1, cpu: 2 / 2 ** 9 });
   const readme = (): string => publishedFiles(results, read)['README.md']!;
-  assert.match(readme(), /over 9 loads .*\| 100 % \| 100 % \|\n\| The same if neither syncs \| 50 % \| 100 % \|/);
+  assert.match(readme(), /over 9 loads .* \| 50 % \| 100 % \|/);
   results['latency']!.sides.kafka!.measured[1] = { behind: 1 };
   assert.match(readme(), /geometric mean \| a broker fell behind \|/);
 });
@@ -69,7 +69,8 @@ test('a round that fell behind replaces the latencies, and a broker that had not
     assert.match(text, /16.*: CPU had not settled at the warm-up's time limit/);
     assert.match(text, /consume.*: compiling took 30 % of its CPU/);
   }
-  assert.match(publishedFiles(results, read)['README.md']!, /three nodes \| 2 MB\/s \| 2 MB\/s † \|.*\n† /s);
+  results['start']!.sides.kafka!.unsettled = { figures: ['start'], cap: 'time' };
+  assert.match(publishedFiles(results, read)['README.md']!, /response \| 2 ms \| 2 ms † \|.*\n† /s);
 });
 
 test('the page names the loads that were repeated alone', () => {
@@ -84,4 +85,10 @@ test('the page is not written from missing, failed, shortened or mixed results',
     assert.throws(() => pageOf({ ...others, ...changed }), /--only consume$/);
   const machine = { ...consume!.machine, kafka: 'another' };
   assert.throws(() => pageOf({ ...others, consume: { ...consume!, machine } }), /different machines/);
+});
+
+test('the README keeps its rows that compare with OpenSearch', () => {
+  const row = '| A search | 8 ms |  | 6 ms |';
+  const files = publishedFiles(completeResults(), (path) => read(path).replace('from here. -->', `$&\n${row}`));
+  assert.ok(files['README.md']!.includes(`|\n${row}\n`));
 });
