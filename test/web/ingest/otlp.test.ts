@@ -44,6 +44,29 @@ suite('OTLP', () => {
     assert.deepEqual([await valuesIn(web, 'otel-logs'), await valuesIn(web, 'json')], [expected, expected]);
   });
 
+  test('reads JSON as Protobuf’s libraries write it, with their names, enums and Base64', async () => {
+    const record = {
+      time_unix_nano: '1767323045000000000',
+      severity_number: 'SEVERITY_NUMBER_ERROR2',
+      body: { string_value: '{"user_id": 7}' },
+      attributes: [{ key: 'order_id', value: { int_value: '3' } }],
+      trace_id: 'W47/95gDgQPSabYzgT/GDA==',
+      span_id: '7uGbfsPBsXQ=',
+    };
+    const body = JSON.stringify({ resource_logs: [{ scope_logs: [{ log_records: [record] }] }] }, null, 1);
+    assert.equal((await post(body, { 'x-chronik-topic': 'proto' })).text, '{}');
+    assert.deepEqual(JSON.parse((await valuesIn(web, 'proto'))[0]!), {
+      '@timestamp': '2026-01-02T03:04:05Z',
+      severity_text: 'ERROR',
+      severity_number: 18,
+      body: '{"user_id": 7}',
+      trace_id: '5b8efff798038103d269b633813fc60c',
+      span_id: 'eee19b7ec3c1b174',
+      trace_flags: 0,
+      'attributes.order_id': 3,
+    });
+  });
+
   test('gives a record its own time, unless the topic would refuse it or delete it at once', async () => {
     const nowMs = Date.now();
     const times = [nowMs - 5_000, nowMs - 86_400_000, nowMs - 30 * 86_400_000, nowMs + 86_400_000];
@@ -88,7 +111,7 @@ suite('OTLP', () => {
     assert.deepEqual([cut.status, status.next(), status.field], [400, true, 2]);
     assert.match(status.text(), /^the body is no ExportLogsServiceRequest/);
     assert.deepEqual(await valuesIn(web, 'cut'), []);
-    for (const body of ['{', '[]', '{"resource_logs":[]}', '{"resourceLogs":[1]}'])
+    for (const body of ['{', '[]', '{"resourceSpans":[]}', '{"resourceLogs":[1]}'])
       assert.equal((await post(body)).status, 400, body);
     assert.equal((await post('{}')).status, 200);
     assert.equal((await post('{}', { 'content-type': 'application/grpc' })).status, 415);

@@ -1,17 +1,36 @@
 // OTLP in JSON: the names are in camel case, ids are hexadecimal, and 64-bit integers are numbers or texts.
+// Protobuf's libraries write JSON differently, and those forms are read too, since ignoring them would lose fields.
 import { HttpError } from '../../../base/index.ts';
 import { isObject, parseJson } from '../../../decoding/index.ts';
-import { type Attributes, DEPTH_MAX, type LogRecord, originMembers, type ReadLog, type Value } from './log-record.ts';
+import {
+  type Attributes,
+  DEPTH_MAX,
+  type LogRecord,
+  originMembers,
+  type ReadLog,
+  SEVERITIES,
+  type Value,
+} from './log-record.ts';
 
 type Json = Readonly<Record<string, unknown>>;
 
 /** A number that JSON.parse may round. Nearly all senders write such numbers as texts, which parse several times faster. */
 const LONG_NUMBER = /"\s*:\s*-?\d{16}/;
 const INTEGER = /^-?\d{1,20}$/;
-const [TRACE_ID, SPAN_ID] = [/^[\da-f]{32}$/i, /^[\da-f]{16}$/i];
+/** An underscore in a field's name. Only a name can end in a letter, a quote and a colon. */
+const PROTO_NAME = /_(?=[a-z_]{1,20}"\s*:)([a-z])/g;
+const TRACE_ID = { hex: /^[\da-f]{32}$/i, base64: /^[\w+/-]{22}==$/ };
+const SPAN_ID = { hex: /^[\da-f]{16}$/i, base64: /^[\w+/-]{11}=$/ };
+const SEVERITY_NUMBERS = new Map<unknown, number>(
+  ['UNSPECIFIED', ...SEVERITIES.flatMap((name) => [name, `${name}2`, `${name}3`, `${name}4`])].map((name, number) => [
+    `SEVERITY_NUMBER_${name}`,
+    number,
+  ]),
+);
 
 /** The records of an `ExportLogsServiceRequest`. Unknown fields are ignored. Throws HttpError or SyntaxError. */
-export function* jsonLogs(text: string): Generator<ReadLog, void> {
+export function* jsonLogs(given: string): Generator<ReadLog, void> {
+  const text = given.replace(PROTO_NAME, (_, letter: string) => letter.toUpperCase());
   const request = objectOf(LONG_NUMBER.test(text) ? parseJson(text) : JSON.parse(text), 'the request');
   const [other] = Object.keys(request);
   // Ignoring these fields would acknowledge a request whose logs are not stored.
@@ -33,7 +52,7 @@ function recordOrError(json: Json): LogRecord | Error {
     return {
       timeNanos: nanosIn(json, 'timeUnixNano'),
       observedNanos: nanosIn(json, 'observedTimeUnixNano'),
-      severityNumber: Number(integerIn(json, 'severityNumber')),
+      severityNumber: SEVERITY_NUMBERS.get(json['severityNumber']) ?? Number(integerIn(json, 'severityNumber')),
       severityText: textIn(json, 'severityText'),
       eventName: textIn(json, 'eventName'),
       body: anyValue(objectOf(json['body'], 'body'), 0),
@@ -106,9 +125,10 @@ function nanosIn(json: Json, name: string): bigint {
 }
 
 /** By logs.proto, a record with an invalid id belongs to no trace. */
-function idIn(json: Json, name: string, pattern: RegExp): string {
+function idIn(json: Json, name: string, { hex, base64 }: typeof TRACE_ID): string {
   const id = textIn(json, name);
-  return pattern.test(id) ? id.toLowerCase() : '';
+  if (hex.test(id)) return id.toLowerCase();
+  return base64.test(id) ? Buffer.from(id, 'base64').toString('hex') : '';
 }
 
 function wrong(name: string, expected: string): HttpError {

@@ -38,7 +38,7 @@ export interface ReadLog {
 }
 
 /** The names of severities, each of which has four numbers. */
-const SEVERITIES = ['TRACE', 'DEBUG', 'INFO', 'WARN', 'ERROR', 'FATAL'];
+export const SEVERITIES = ['TRACE', 'DEBUG', 'INFO', 'WARN', 'ERROR', 'FATAL'];
 const TRACE_FLAGS_MASK = 0xff;
 const NANOS_PER_MS = 1_000_000n;
 
