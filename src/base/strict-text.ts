@@ -5,6 +5,10 @@ import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js';
  * character: RangeError for an unknown encoding, and otherwise an Error that names the line.
  */
 export function strictText(bytes: Uint8Array, encoding = 'utf-8'): string {
+  if (String.fromCharCode(...bytes.subarray(0, 4)) === 'PK\x03\x04')
+    throw new Error(
+      'this is a ZIP archive or a workbook such as .xlsx, not text; unpack it, or save it as CSV in UTF-8',
+    );
   const decoder = new TextDecoder(getBOMEncoding(bytes) ?? encoding, { fatal: true });
   let text: string;
   try {

@@ -56,6 +56,7 @@ suite('files', () => {
       (await produce('refused --csv', Buffer.from(SHEET, 'latin1'))).stderr,
       /line 2 is not UTF-8.*--encoding/,
     );
+    assert.match((await send('refused', '', 'PK\x03\x04\x14\0')).error!, /workbook such as \.xlsx/);
     assert.match((await produce('refused --decimal ,', '1')).stderr, /--decimal needs --csv/);
     assert.match((await send('refused', 'key=a', '{"value":1}', 'application/json')).error!, /\[key\] needs CSV/);
     assert.deepEqual(await valuesIn(web, 'refused'), []);
