@@ -93,6 +93,20 @@ test('typed clients get the fields that they need, and errors that they can read
   assert.deepEqual([several.status, several.body.error.reason.split(':')[0]], [400, '[_mget] is not supported']);
 });
 
+test('options that would choose fewer records are refused, and sizes have the unit that is asked for', async () => {
+  for (const [option, status] of [
+    ['preference=_shards:0', 400],
+    ['preference=_local', 200],
+    ['expand_wildcards=closed', 400],
+    ['expand_wildcards=open,hidden', 200],
+  ] as const)
+    for (const path of ['/log*/_count', '/_cat/indices'])
+      assert.equal((await web.request(`${path}?${option}`)).status, status, `${path}?${option}`);
+  const [row] = (await web.request('/_cat/indices/logs?format=json&bytes=gb')).body;
+  assert.equal(row['store.size'], '0');
+  assert.equal((await web.request('/_cat/indices?bytes=many')).status, 400);
+});
+
 test('a request about an index that exists is never answered with 404', async () => {
   for (const path of ['/logs', '/logs/_alias', '/logs/_settings', '/logs/_stats']) {
     const { status, body } = await web.request(path);

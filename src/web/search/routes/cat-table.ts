@@ -1,5 +1,6 @@
 import type { FastifyReply } from 'fastify';
 import { maxOf } from '../../../base/index.ts';
+import { Options } from '../request/json-object.ts';
 import { sendJson } from './elastic.ts';
 
 type Row = Readonly<Record<string, string>>;
@@ -16,6 +17,14 @@ export const CAT_PARAMETERS = [
   'local',
   'master_timeout',
 ];
+
+const UNITS = ['b', 'kb', 'mb', 'gb', 'tb', 'pb'];
+
+/** A size with its unit, or as a whole number of the unit in the parameter `bytes`. */
+export function sizeText(bytes: number, query: Query): string {
+  const unit = new Options(query, 'cat').choice('bytes', UNITS);
+  return unit === undefined ? `${bytes}b` : String(Math.floor(bytes / 1024 ** UNITS.indexOf(unit)));
+}
 
 /** Chooses the columns (`h`) and the order (`s`) of a table, as the `_cat` requests of Elasticsearch do. */
 function arranged(rows: readonly Row[], query: Query): readonly Row[] {

@@ -8,7 +8,7 @@ import { chosenTopics } from '../engine/topics.ts';
 import { isObject, Options } from '../request/json-object.ts';
 import { SearchError } from '../request/search-error.ts';
 import { ANSWERS } from './answer-schemas.ts';
-import { CAT_PARAMETERS, sendTable } from './cat-table.ts';
+import { CAT_PARAMETERS, sendTable, sizeText } from './cat-table.ts';
 import { healthOf } from './health-routes.ts';
 import { invalidIndexName } from './refused-routes.ts';
 import { choiceIn } from './search-parameters.ts';
@@ -24,9 +24,9 @@ export function catalogueRoutes(app: FastifyInstance, statusOf: (topic: string) 
     reply: FastifyReply,
   ): Promise<FastifyReply> => {
     const { kafka } = reply.request.services;
-    const topics = await chosenTopics(kafka, expression);
+    const topics = await chosenTopics(kafka, expression, choiceIn(query));
     const counts = await recordCounts(kafka, topics);
-    const all = topics.map((topic) => rowOf(topic, counts.get(topic.name!), statusOf(topic.name!)));
+    const all = topics.map((topic) => rowOf(topic, counts.get(topic.name!), statusOf(topic.name!), query));
     return sendTable(reply, all, query);
   };
   const catSchema = {
@@ -158,9 +158,10 @@ function rowOf(
   topic: MetadataResponseTopic,
   records: number | undefined,
   status: IndexStatus | undefined,
+  query: Readonly<Record<string, string>>,
 ): Readonly<Record<string, string>> {
   const { partitions } = topic;
-  const size = `${status?.sizeBytes ?? 0}b`;
+  const size = sizeText(status?.sizeBytes ?? 0, query);
   return {
     health: healthOf(partitions),
     status: 'open',

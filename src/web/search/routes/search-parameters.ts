@@ -117,6 +117,14 @@ export function requestBody(query: Query, body: unknown): JsonObject {
 /** Reads the topic options from URL parameters, or from a header line of `_msearch`. */
 export function choiceIn(given: JsonObject): TopicChoice {
   const options = new Options(given, 'search');
+  // Unlike other values of these two, these would choose fewer records.
+  if (options.string('preference')?.startsWith('_shards:') === true)
+    throw new SearchError(
+      '[preference] does not support [_shards]: query the field partition',
+      'illegal_argument_exception',
+    );
+  if (!/\b(open|all)\b/.test(String(given['expand_wildcards'] ?? 'open')))
+    throw new SearchError('[expand_wildcards] needs open or all: every topic is open', 'illegal_argument_exception');
   return {
     ignoresUnavailable: options.boolean('ignore_unavailable'),
     needsTopic: options.boolean('allow_no_indices') === false,
