@@ -101,17 +101,18 @@ export class Store {
     this.#tell(file);
   }
 
-  /** Starts a thread that writes or reads parts. */
+  /** Starts a thread that writes or reads parts or vectors. It can call `HostMethods`, and `more`. */
   startThread<Methods extends ChannelMethods<Methods>>(
     program: string,
     workerData: unknown,
     onEnd: () => void,
+    more: object = {},
   ): StoreThread<Methods> {
     const { schemas, ownNode, logger, config } = this.#host;
     const resourceLimits = { maxOldGenerationSizeMb: memoryPlan(config).heapMegabytes };
     const worker = new Worker(workerFile(program), { workerData, resourceLimits });
     const methods: HostMethods = { ...schemaMethods(schemas), relay: (request) => ownNode.ask('relay', request) };
-    const channel = new Channel<Methods>((message) => worker.postMessage(message), methods);
+    const channel = new Channel<Methods>((message) => worker.postMessage(message), { ...methods, ...more });
     worker.unref();
     worker.on('message', (message: FromThread) => {
       if (channel.receive(message)) return;

@@ -1,9 +1,8 @@
 import { join } from 'node:path';
-import { Worker } from 'node:worker_threads';
+import type { Worker } from 'node:worker_threads';
 import type { VectorTrouble } from '../../../api/index.ts';
-import { Channel, type ChannelMessage, Limiter, workerFile } from '../../../base/index.ts';
-import { memoryPlan } from '../../../config/index.ts';
-import { schemaMethods } from '../../../schemas/index.ts';
+import { Limiter } from '../../../base/index.ts';
+import type { SchemaMethods } from '../../../schemas/index.ts';
 import { type VectorTopic, vectorsFolder, type WebHost } from '../../api/index.ts';
 import { namesIn, sharedStore } from '../../store/index.ts';
 import { SearchError } from '../request/search-error.ts';
@@ -108,19 +107,11 @@ export class VectorStore {
   }
 
   #start(): Worker {
-    const { facts, config, schemas, ownNode, logger } = this.#host;
-    const { budget } = this.#host.shared.get(sharedStore);
-    const worker = new Worker(workerFile('web/search/vectors/vectors'), {
-      workerData: {
-        facts,
-        folder: this.#root!,
-        address: serviceAddress(config),
-        figures: budget.figures,
-      } satisfies VectorSetup,
-      resourceLimits: { maxOldGenerationSizeMb: memoryPlan(config).heapMegabytes },
-    });
-    const methods: VectorHostMethods = {
-      ...schemaMethods(schemas),
+    const { facts, config, ownNode, logger } = this.#host;
+    const store = this.#host.shared.get(sharedStore);
+    const { figures } = store.budget;
+    const setup: VectorSetup = { facts, folder: this.#root!, address: serviceAddress(config), figures };
+    const methods: Omit<VectorHostMethods, keyof SchemaMethods> = {
       ask: ({ name, parameter }) => ownNode.ask(name, parameter as never),
       warn: (message) => logger.warn({}, message),
       report: (report) => {
@@ -132,15 +123,11 @@ export class VectorStore {
         this.#reports.set(report.folder, { ...report, completeMs: keepsUp ? performance.now() : before.completeMs });
       },
     };
-    const channel = new Channel((message) => worker.postMessage(message), methods);
-    worker.unref();
-    worker.on('message', (message: ChannelMessage) => channel.receive(message));
-    worker.once('error', (error) => logger.error({ err: error }, 'the thread for vectors has failed and starts again'));
-    worker.once('exit', () => {
+    const onEnd = (): void => {
       this.#worker = undefined;
-      budget.note('vectors', 0);
-    });
-    return worker;
+      store.budget.note('vectors', 0);
+    };
+    return store.startThread('web/search/vectors/vectors', setup, onEnd, methods).worker;
   }
 }
 
