@@ -103,6 +103,7 @@ const CLIENTS: Readonly<Record<string, (target: Target) => Promise<string>>> = {
       '\\d orders',
       '\\dv',
       '\\d orders__current',
+      "select id from orders where status ~ 'ai' and id = any('{1,2,3,4}') order by id",
       ...QUERIES,
       EXTREMES,
       '\\set FETCH_COUNT 1000',

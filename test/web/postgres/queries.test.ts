@@ -92,6 +92,22 @@ test('LIKE has PostgreSQL’s escape character and #>> reads nested fields, but 
   assert.deepEqual(await rowsOf(client, nested, ['city', 'Os%']), [['Oslo', '1', '1', '#>>']]);
 });
 
+test('regular expressions, float, jsonb and arrays in quotes mean what they do in PostgreSQL', async () => {
+  const matches = "select 'abc' ~ 'b', 'abc'!~'b', 'abc' ~* 'B', 'abc' !~* 'B', 'abc' ~ 'B', 'abc' !~~ 'b', ~1, '~'";
+  assert.deepEqual(await rowsOf(client, matches), [[true, false, true, false, false, true, -2, '~']]);
+  const casts = "select 16777217::float, cast(16777217 as float), '[1]'::jsonb, 1 as float, '{1,NULL}'::int[], '{a}'";
+  assert.deepEqual(await rowsOf(client, casts), [[16_777_217, 16_777_217, [1], 1, [1, null], '{a}']]);
+  const arrays = `select customer #>> '{city}', items #>> '{0,n}', id = any('{}'), 'a b' <> all('{"a b",c}') from orders
+    where id = any('{1,7}') and total > $1 and "at" ~ '^2026'`;
+  assert.deepEqual(await rowsOf(client, arrays, [4]), [['Oslo', '1', false, false]]);
+  const lists =
+    "select 2 != all('{1}'), 'b' <= any('{a,c}'), 'b' >= any('{c}'), 1=any('{2,NULL}'), 'it''s' = any('{it''s}')";
+  assert.deepEqual(await rowsOf(client, lists), [[true, true, false, null, true]]);
+  const wrong = "select 'a' ~ 'a', 1::float, '{1,2,3}'::int[], idd from orders";
+  await assert.rejects(client.query(wrong), { position: String(wrong.indexOf('idd') + 1) });
+  await assert.rejects(client.query("select 'abc' similar to 'a%'"), { code: '0A000', position: '14' });
+});
+
 test('errors have a SQLSTATE and a position, and warnings are notices', async () => {
   await assert.rejects(client.query("select '😀'; select idd from orders"), {
     code: '42703',
@@ -269,6 +285,15 @@ test('the catalogue has the topics with their columns, and follows them', async 
   assert.deepEqual(await columnsOf('pg_Map.v1'), []);
   await port.send('pg_Map.v1', [{ b: true }]);
   assert.deepEqual(await columnsOf('pg_Map.v1'), [['b', 'bool']]);
+});
+
+test('the catalogue has the columns that psql 15 asks for, and gives no size that it does not know', async () => {
+  assert.deepEqual(await rowsOf(client, 'select d.datname, d.daticulocale from pg_catalog.pg_database d'), [
+    ['any', null],
+  ]);
+  const sizes =
+    "select pg_table_size('orders'), pg_relation_size('orders'), pg_total_relation_size('orders'), pg_database_size('any')";
+  assert.deepEqual(await rowsOf(client, sizes), [[null, null, null, null]]);
 });
 
 test('every table and view of the catalogue can be read whole', async () => {

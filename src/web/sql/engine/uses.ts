@@ -5,7 +5,7 @@ import { isFilled, visit } from './syntax.ts';
 
 const JSON_FUNCTION = /^([-@]>>|from_json\w*|to_json|len|length|json_(?!group_|object$|array$)\w+)$/;
 const TEXT_FUNCTION =
-  /^(!?~~[*~]?|substr|substring|left|right|starts_with|ends_with|prefix|suffix|contains|split_part|replace|strptime|regexp_\w+)$/;
+  /^(!?~~[*~]?|@!?~\*?|substr|substring|left|right|starts_with|ends_with|prefix|suffix|contains|split_part|replace|strptime|regexp_\w+)$/;
 /** Functions that convert an object to text, but accept a time or list unchanged. */
 const PRINTING_FUNCTION =
   /^(\|\||concat|concat_ws|string_agg|group_concat|listagg|md5|sha1|sha256|lower|upper|trim|strlen|strpos|instr|position)$/;

@@ -10,6 +10,13 @@ import { typeFor } from './types.ts';
 const PACKAGES = '@electric-sql/pglite@0.5.8 @electric-sql/pglite-prepopulatedfs@0.5.8';
 /** The role that owns everything, and the one that runs the queries. */
 const [OWNER, READER] = [10, 99_999];
+const SIZES = [
+  'pg_table_size(regclass)',
+  'pg_total_relation_size(regclass)',
+  'pg_relation_size(regclass, text)',
+  'pg_database_size(name)',
+  'pg_database_size(oid)',
+];
 
 const SETUP = `
 create schema chronik;
@@ -20,6 +27,11 @@ delete from pg_database where datname <> current_database();
 -- The built-in forms open the query of a view, which ours lack. information_schema calls them.
 create or replace function pg_catalog.pg_relation_is_updatable(regclass, boolean) returns integer return 0;
 create or replace function pg_catalog.pg_column_is_updatable(regclass, smallint, boolean) returns boolean return false;
+-- The built-in forms would give 0 bytes, since the tables have no files.
+${SIZES.map((each) => `create or replace function pg_catalog.${each} returns bigint return null::bigint;`).join('\n')}
+-- psql 15 and 16 ask for these columns by their former names. A function of a row is written like a column.
+create function pg_catalog.daticulocale(pg_database) returns text return $1.datlocale;
+create function pg_catalog.colliculocale(pg_collation) returns text return $1.colllocale;
 alter function version() rename to engine_version;
 create function pg_catalog.version() returns text return 'PostgreSQL ${POSTGRES_VERSION} (Chronik ${version()})';`;
 

@@ -66,7 +66,13 @@ export class CatalogueTables {
       const constants = constantsOf(tokens, values);
       const named = listed.filter(({ oid, name }) => constants.has(String(oid)) || constants.has(plain(name)));
       const wanted = new Set(named.map(({ topic }) => topic));
-      warnings.push(...(await this.#describe(new Map(topics.map((name) => [name, ids.get(name)!])), wanted, signal)));
+      // A name may be there by chance, but a query with an OID is about that table alone.
+      const candidates = named.some(({ oid }) => constants.has(String(oid)))
+        ? topics.filter((name) => wanted.has(name))
+        : topics;
+      warnings.push(
+        ...(await this.#describe(new Map(candidates.map((name) => [name, ids.get(name)!])), wanted, signal)),
+      );
     }
     const columnsOf = ({ name, topic }: (typeof listed)[number]): readonly SqlColumn[] =>
       topic === '' ? metadataColumns().get(name)! : (this.#described.get(ids.get(topic)!)?.columns ?? []);

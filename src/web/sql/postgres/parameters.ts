@@ -160,7 +160,8 @@ function binaryItems(scalar: ScalarName, bytes: Buffer): (string | null)[] {
   return items;
 }
 
-function textItems(text: string, scalar: ScalarName): (string | null)[] {
+/** Throws if the text is no array of one dimension. */
+export function textItems(text: string, scalar: ScalarName): (string | null)[] {
   const inner = /^\s*\{(.*)\}\s*$/s.exec(text)?.[1]?.trim();
   const pattern = /\s*(?:"([^"\\]*(?:\\.[^"\\]*)*)"\s*|([^"{},\\\s][^"{},\\]*))(?:,|$)/sy;
   const items: (string | null)[] = [];

@@ -1,11 +1,11 @@
-import { PATH_OPERATOR } from '../duck/postgres-operators.ts';
 import type { EngineParts } from '../engine/parts.ts';
 import { QueryRun } from '../engine/query-run.ts';
 import type { RowOutbox } from '../engine/row-outbox.ts';
-import { positionBefore } from '../engine/short-names.ts';
+import { type Lengthened, positionBefore } from '../engine/short-names.ts';
 import type { EngineQuery, PostgresRequest, SqlEnd } from '../messages.ts';
 import { SqlError } from '../sql-error.ts';
 import { Catalogue } from './catalogue.ts';
+import { inEngineDialect, refuseSimilarTo } from './dialect.ts';
 import { bind, isListAt, isUntyped } from './parameters.ts';
 import { isAboutCatalogue } from './routing.ts';
 import { type Token, tokensOf } from './tokens.ts';
@@ -25,13 +25,18 @@ export class PostgresQueries {
 
   /** Sends the columns and rows of a query, or the parameters and columns of its description. Throws as QueryRun. */
   async run(given: Query, outbox: RowOutbox, signal: AbortSignal): Promise<SqlEnd> {
-    const { isDescription } = given.postgres;
     const tokens = [...tokensOf(given.sql)];
-    const query = { ...given, sql: withPathOperator(given.sql, tokens) };
-    if (await isAboutCatalogue(query.sql, tokens, this.#parts))
-      return this.#catalogue.run(given.sql, tokens, query.postgres, outbox, signal);
+    const { sql, insertions } = inEngineDialect(given.sql, tokens);
+    if (await isAboutCatalogue(sql, tokens, this.#parts))
+      return this.#catalogue.run(given.sql, tokens, given.postgres, outbox, signal);
+    refuseSimilarTo(tokens);
+    const own = insertions.length === 0 ? tokens : [...tokensOf(sql)];
+    return this.#inEngine({ ...given, sql }, own, outbox, signal).catch(failBefore(insertions));
+  }
+
+  async #inEngine(query: Query, tokens: readonly Token[], outbox: RowOutbox, signal: AbortSignal): Promise<SqlEnd> {
     const types = await this.#parameterTypes(query, tokens, signal);
-    if (!isDescription) return this.#bound(query, tokens, types, signal, (run) => run.stream(outbox));
+    if (!query.postgres.isDescription) return this.#bound(query, tokens, types, signal, (run) => run.stream(outbox));
     const columns = await this.#bound(query, tokens, types, signal, (run) => run.describe('columns'));
     this.#parts.send({ kind: 'parameters', types });
     this.#parts.send({ kind: 'columns', columns });
@@ -79,24 +84,16 @@ export class PostgresQueries {
     use: (run: QueryRun) => Promise<Result>,
   ): Promise<Result> {
     const { sql, parameters, insertions } = bind(query.sql, tokens, { ...query.postgres, types });
-    try {
-      return await use(new QueryRun(this.#parts, { ...query, sql, parameters }, signal));
-    } catch (error) {
-      if (!(error instanceof SqlError)) throw error;
-      throw new SqlError({ ...error.failure, position: positionBefore(insertions, error.failure.position) });
-    }
+    return use(new QueryRun(this.#parts, { ...query, sql, parameters }, signal)).catch(failBefore(insertions));
   }
 }
 
-/** Positions in the text do not change. */
-function withPathOperator(sql: string, tokens: readonly Token[]): string {
-  let [text, copied] = ['', 0];
-  for (const { kind, start } of tokens) {
-    if (kind !== 'sign' || !sql.startsWith('#>>', start)) continue;
-    text += sql.slice(copied, start) + PATH_OPERATOR;
-    copied = start + PATH_OPERATOR.length;
-  }
-  return text + sql.slice(copied);
+/** Throws an error again, with its position in the text before these insertions. */
+function failBefore(insertions: readonly Omit<Lengthened, 'sql'>[]): (error: unknown) => never {
+  return (error) => {
+    if (!(error instanceof SqlError)) throw error;
+    throw new SqlError({ ...error.failure, position: positionBefore(insertions, error.failure.position) });
+  };
 }
 
 /** Whether the parameter at this index stands beside a sign of arithmetic, and has no cast. */
