@@ -2,7 +2,7 @@
 import { expect, pause, until } from '../../test/support/system/expect.ts';
 import { chronikCluster } from '../../test/support/system/tools.ts';
 import { APPENDS_AND_RESPONSES, metricsOf } from '../counts/counters.ts';
-import type { Figures } from '../metrics.ts';
+import { type Figures, median } from '../metrics.ts';
 import { rdload } from '../rdload.ts';
 import { comeToRest, withCosts } from './costs.ts';
 import { type Context, withTopic } from './loads.ts';
@@ -11,6 +11,9 @@ const RECORDS = { s: 1_000, a: 'all' };
 /** The new node gets three quarters of this, which must take longer than the measurement. */
 const MOVED_MEGABYTES = 2_000;
 const MOVE_SECONDS = 5;
+const KILLS = 20;
+/** Kafka's pause is its session timeout, which hardly varies. */
+const KAFKA_KILLS = 3;
 
 async function counted({ subject }: Context, metric: string): Promise<number> {
   const sums = await Promise.all(subject.cluster!.nodes.map(async (node) => (await metricsOf(node))(metric)));
@@ -62,15 +65,28 @@ export function moves(context: Context): Promise<Figures> {
   return withTopic(context, 24, (bulk) => withTopic(context, 6, (live) => measure(bulk, live)));
 }
 
-/** Kills a partition's leader while librdkafka sends to it at an even rate. The cluster is of no use afterwards. */
-export async function failover({ subject, driver }: Context): Promise<Figures> {
+/** Kills a partition's leader again and again while librdkafka sends to it at an even rate. `gap` is the median. */
+export async function failover({ subject, driver, scale }: Context): Promise<Figures> {
+  const cluster = subject.cluster!;
   await driver.ask('create', subject.bootstrap, 'failover', 1, 3);
-  const leader = await subject.cluster!.leader('failover', 0);
-  // Long enough for each to recover; the client also waits for its last acknowledgement.
-  const options = { t: 'failover', p: 1, r: 200, d: subject.kind === 'kafka' ? 18 : 7, s: 200, a: 'all' };
-  const [{ gapMs }] = await Promise.all([
-    rdload(subject.bootstrap, 'latency', options),
-    pause(3_000).then(() => leader.kill()),
-  ]);
-  return { gap: gapMs! };
+  const isKafka = subject.kind === 'kafka';
+  const options = { t: 'failover', p: 1, r: 200, d: isKafka ? 12 : 2, s: 200, a: 'all' };
+  const isInSync = async (): Promise<boolean> =>
+    (await pause(100).then(() => cluster.describe()))?.topics.get('failover')?.[0]?.inSync.length === 3;
+  const gaps: number[] = [];
+  while (gaps.length < scale * (isKafka ? KAFKA_KILLS : KILLS)) {
+    await until(60_000, 'all replicas are in sync', isInSync);
+    const kill = async () => {
+      await pause(2_000);
+      // Asked this late, because leadership returns to the preferred replica.
+      const leader = await cluster.leader('failover', 0);
+      await leader.kill();
+      return leader;
+    };
+    const [{ gapMs }, killed] = await Promise.all([rdload(subject.bootstrap, 'latency', options), kill()]);
+    gaps.push(gapMs!);
+    killed.launch();
+    await cluster.formed(120_000, 100);
+  }
+  return { gap: median(gaps), longest: Math.max(...gaps) };
 }

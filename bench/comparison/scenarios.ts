@@ -248,9 +248,9 @@ export const scenarios: readonly Scenario[] = [
     name: 'failover',
     title: '`kill -9` of a leader',
     setup: 'three nodes',
-    sides: DEFAULTS,
-    metrics: { gap: { unit: 'ms', digits: 0 } },
-    seconds: 30,
+    sides: [...DEFAULTS, 'before'],
+    metrics: { gap: { unit: 'ms', digits: 0 }, longest: { unit: 'ms', digits: 0 } },
+    seconds: 190,
     once: failover,
   },
 ];
