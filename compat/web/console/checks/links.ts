@@ -58,7 +58,11 @@ export const links: Check = {
     await page.keyboard.press('Escape');
     assert.equal(await writing(admin).count(), 0);
     await page.getByRole('button', { name: 'Change', exact: true }).click();
-    assert.deepEqual(await page.getByRole('menuitem').allTextContents(), ['Create one like it…', 'Delete topic…']);
+    assert.deepEqual(await page.getByRole('menuitem').allTextContents(), [
+      'Make it searchable…',
+      'Create one like it…',
+      'Delete topic…',
+    ]);
     await inspect(admin, 'links-copy');
     await page.keyboard.press('Escape');
     await page.getByRole('link', { name: 'Show the link move' }).click();

@@ -1,6 +1,6 @@
 import { mayChange } from '../../access.ts';
 import { ChangeDialog } from '../../components/index.ts';
-import { formatCounted } from '../../format.ts';
+import { formatCount } from '../../format.ts';
 import { useLoad } from '../../load.ts';
 import { href } from '../../navigation.ts';
 import { withQuery } from '../../request.ts';
@@ -30,7 +30,7 @@ function Progress({ name }: { name: string }) {
   const lag = Number(data[0]?.['index.lag']);
   return (
     <a href={href(['search'], { topics: name })} title="Searches scan the records that the index does not have yet.">
-      {Number.isNaN(lag) ? 'not on this node' : lag === 0 ? 'complete' : `${formatCounted(lag, 'record')} behind`}
+      {Number.isNaN(lag) ? 'not on this node' : lag === 0 ? 'complete' : `${formatCount(lag)} behind`}
     </a>
   );
 }
