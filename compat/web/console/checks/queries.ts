@@ -22,7 +22,7 @@ export const queries: Check = {
         assert.deepEqual(await recordsOf(page).locator('td.key').allTextContents(), ['payment-7'], query);
       }
       await page.getByText('= is read as a comparison').waitFor();
-      await submit('#record-filter', 'path:/a/b/');
+      await submit('#record-filter', 'visa AND OR paid');
       // The browser reports the refusal of the server.
       assert.match(view.complaints.splice(0).join('\n'), /^error: .* status of 400 .*$/);
       await page.getByRole('alert').getByRole('button', { name: 'Find it as text' }).click();
