@@ -4,6 +4,7 @@ export type { ClientListener, ClientSocket, MakeClientListener } from './network
 export type { ConnectionLimits } from './network/limits.ts';
 export { listenerLimits } from './network/limits.ts';
 export type { ListenAddress } from './network/listener.ts';
+export { answersReaders } from './partitions/partition-lookup.ts';
 export type { BrokerConnection } from './requests/connection-facts.ts';
 export { TransportRequests } from './requests/node-requests.ts';
 export { SchemaValidation } from './schemas/schema-validation.ts';

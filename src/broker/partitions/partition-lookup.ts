@@ -4,6 +4,7 @@ import { RESTORER_ID } from '../../config/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
 import type { Partition } from '../../replication/index.ts';
 import type { BrokerServices } from '../types.ts';
+import { knowsHighWatermark } from './leader-epochs.ts';
 
 /** The client does not ask for a check of the epoch. */
 export const NO_EPOCH = -1;
@@ -71,4 +72,9 @@ export function epochError(partition: Partition, currentLeaderEpoch: number): nu
  */
 export function restoringError({ settings }: Partition, replicaId = -1): number {
   return settings.isRestoring && replicaId !== RESTORER_ID ? ErrorCode.NOT_LEADER_OR_FOLLOWER : ErrorCode.NONE;
+}
+
+/** Whether this replica would tell a consumer where the partition begins and ends. */
+export function answersReaders(partition: Partition): boolean {
+  return (leaderError(partition) || restoringError(partition)) === ErrorCode.NONE && knowsHighWatermark(partition);
 }

@@ -23,7 +23,9 @@ export async function ownSearchable(
     if (leaderId >= 0 && !answers.has(leaderId)) answers.set(leaderId, askNode(leaderId));
     const leader = (await answers.get(leaderId))?.get(nameOf(each));
     if (each.isCompacted) return leader === undefined ? each : { ...each, revision: `follows ${leader.revision}` };
-    return leader?.isCompacted === false ? each : { ...each, isExact: false, isCompacted: true };
+    return leader?.isCompacted === false
+      ? { ...each, readable: leader.readable }
+      : { ...each, isExact: false, isCompacted: true };
   };
   return Promise.all(own.map(withLeader));
 }

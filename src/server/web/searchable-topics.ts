@@ -1,4 +1,5 @@
 import type { VectorTrouble } from '../../api/index.ts';
+import { answersReaders } from '../../broker/index.ts';
 import {
   analyzerName,
   hasVectors,
@@ -93,6 +94,7 @@ export class SearchableTopics {
       to,
       isExact,
       isCompacted,
+      readable: answersReaders(partition) && to === status.highWatermark ? { from, to } : undefined,
       flushedOffset: log.flushedOffset,
       dataDir: this.#dataDir,
       epochs: log.epochsIn(from, to),

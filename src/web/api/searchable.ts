@@ -32,4 +32,6 @@ export interface SearchablePartition {
   /** False if compaction elsewhere can remove records without a change of `revision`: each node compacts by itself. */
   readonly isExact: boolean;
   readonly isCompacted: boolean;
+  /** The offsets that consumers can read, if the leader has told them and no transaction is open. Saves ListOffsets. */
+  readonly readable?: { readonly from: number; readonly to: number } | undefined;
 }

@@ -18,6 +18,7 @@ import {
   type ScanRange,
   topicSource,
 } from '../../scan/index.ts';
+import type { StoredPartition } from '../../store/index.ts';
 import type { QueryWarnings } from '../advice/query-warnings.ts';
 import { aggregationsTooLarge } from '../aggregations/entries.ts';
 import { type Findings, mergeFindings, needsOnlyBest, textLength } from '../collect/collector.ts';
@@ -132,6 +133,7 @@ export class RunningSearch {
     this.#topics = options.topics;
     this.#task = options.task;
     this.#ranges = options.ranges;
+    if (!options.request.namesAnalyzer) this.#requests.set(options.request.analyzer.name, options.request);
     this.#described = new Map(options.described?.map((each) => [each.name, each]));
     this.#partitionCounts = options.partitionCounts;
     this.partitions = [...options.partitionCounts.values()].reduce((sum, count) => sum + count, 0);
@@ -229,14 +231,12 @@ export class RunningSearch {
   async #searchTopic(topic: string, signal: AbortSignal): Promise<void> {
     // First, so that the ranges include all of these offsets.
     const current = this.request.isCurrent ? { current: await this.#currentOffsets(topic, signal) } : {};
-    const [task, stored = []] = await Promise.all([
-      topicTask(this.#services, this.#task, topic),
-      this.#index?.partitionsOf(topic, this.#topics.get(topic)!),
-    ]);
-    const own = { ...task, ...current };
+    const stored = (await this.#index?.partitionsOf(topic, this.#topics.get(topic)!)) ?? [];
+    const own = { ...(await topicTask(this.#services, this.#task, topic, stored[0]?.analyzer)), ...current };
     const request = this.#requests.get(own.analyzer) ?? compileTask(own);
     this.#requests.set(own.analyzer, request);
-    const ranges = this.#ranges?.get(topic) ?? rangesAt(this.pit, topic, await this.#readableRanges(topic, request));
+    const ranges =
+      this.#ranges?.get(topic) ?? rangesAt(this.pit, topic, await this.#readableRanges(topic, request, stored));
     const query = { task: own, stored, address: this.#services.node.facts.kafka };
     for (const window of offsetWindows(request, ranges)) {
       await this.#searchRanges(query, request, window, signal);
@@ -310,7 +310,20 @@ export class RunningSearch {
     if (state.scanned.some(({ isCut }) => isCut)) this.#isCut = true;
   }
 
-  #readableRanges(topic: string, request: SearchRequest): Promise<readonly ScanRange[]> {
+  async #readableRanges(
+    topic: string,
+    request: SearchRequest,
+    stored: readonly StoredPartition[],
+  ): Promise<readonly ScanRange[]> {
+    const { prefilter } = request.clause;
+    const told = stored.flatMap(({ partition, readable }) =>
+      readable === undefined ? [] : { partition, ...readable },
+    );
+    // Only ListOffsets can skip the records before a time, which saves a scan of what the store lacks.
+    if (told.length === this.#partitionCounts.get(topic) && !Number.isFinite(boundsOf(prefilter, 'timestamp').min))
+      return mayMatchIn(prefilter, topic)
+        ? rangesWithin(prefilter, told).sort((a, b) => a.partition - b.partition)
+        : [];
     // A point in time knows what was committed then.
     const options = { ...this.#gapOptions(topic), readUncommitted: this.pit !== undefined };
     return possibleRanges(this.#services.kafka, request, topic, options);

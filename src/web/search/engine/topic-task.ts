@@ -1,3 +1,4 @@
+import type { AnalyzerName } from '../../../config/index.ts';
 import { formerNames } from '../../../decoding/index.ts';
 import type { WebServices } from '../../api/index.ts';
 import type { SearchTask } from '../request/task.ts';
@@ -6,7 +7,15 @@ import type { SearchTask } from '../request/task.ts';
 export type SharedTask = Omit<SearchTask, 'topic' | 'analyzer'>;
 
 /** Adds what a request means in one topic. The caller has checked that its user may read the topic. */
-export async function topicTask({ host, schemas }: WebServices, task: SharedTask, topic: string): Promise<SearchTask> {
-  const [analyzer, names] = await Promise.all([host.ownNode.ask('analyzer', topic), formerNames(schemas, topic)]);
+export async function topicTask(
+  { host, schemas }: WebServices,
+  task: SharedTask,
+  topic: string,
+  known?: AnalyzerName,
+): Promise<SearchTask> {
+  const [analyzer, names] = await Promise.all([
+    known ?? host.ownNode.ask('analyzer', topic),
+    formerNames(schemas, topic),
+  ]);
   return { ...task, topic, analyzer, formerNames: names };
 }

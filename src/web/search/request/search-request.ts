@@ -31,6 +31,8 @@ export interface SearchRequest {
   readonly clause: Clause;
   /** The standard analyzer until the request is compiled for a topic. */
   readonly analyzer: Analyzer;
+  /** It has the option `analyzer`, which must be checked for each topic. */
+  readonly namesAnalyzer: boolean;
   /**
    * The fields that matching, sorting and aggregating read, under their current names. A name covers the fields nested
    * in it and may be a pattern; `@timestamp` reads `value.@timestamp`. Rendering a hit needs its whole record.
@@ -103,8 +105,7 @@ export function compileRequest(
   const context = { nowMs, dates: dateStyle(nowMs), fields: names, analyzer, askedAnalyzers, scoring, named };
   const typed: TypedQuery[] = [];
   const clause = compileWithHints(options.any('query'), { ...context, typed });
-  const filtering = options.any('post_filter');
-  if (filtering !== undefined)
+  if (options.any('post_filter') !== undefined)
     throw new SearchError('[search] does not support [post_filter]: put the filter into the query');
   const size = options.integer('size', 0, HITS_MAX) ?? 10;
   const from = options.integer('from', 0, HITS_MAX) ?? 0;
@@ -138,6 +139,7 @@ export function compileRequest(
   return {
     clause,
     analyzer,
+    namesAnalyzer: askedAnalyzers.size > 0,
     needed: names.needed,
     asked: names.asked,
     compared: names.compared,

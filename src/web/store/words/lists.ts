@@ -6,6 +6,8 @@ import { compareBytes } from './sorting.ts';
 export const word = Buffer.alloc(4_096);
 /** See `Words.lengthsWith`. */
 export const MANY = 257;
+/** A set is small while it has fewer than one in this many texts. */
+const FEW = 500;
 
 /** Positions in `Column.values`, in ascending order. */
 export interface Found {
@@ -91,28 +93,44 @@ export class TextSet {
   /** At least the number of its texts. */
   count = 0;
   readonly #textCount: number;
-  #bitmap = new Uint8Array(0);
+  /** Most sets stay so small that sorting their texts is faster than a bitmap. */
+  readonly #few: number[] = [];
+  #bitmap: Uint8Array | undefined;
 
   constructor(textCount: number) {
     this.#textCount = textCount;
   }
 
-  add({ count, bytes }: Pick<List, 'count' | 'bytes'>, isBits = isBitmap(count, this.#textCount)): void {
-    if (this.count === 0) this.#bitmap = new Uint8Array(bitmapBytes(this.#textCount));
-    const bitmap = this.#bitmap;
-    this.count += count;
-    if (isBits) for (let at = 0; at < bytes.length; at++) bitmap[at]! |= bytes[at]!;
-    else for (const text of fromGaps(bytes, count)) bitmap[text >> 3]! |= 1 << (text & 7);
+  add({ count, bytes }: List): void {
+    if (!isBitmap(count, this.#textCount)) this.addTexts(fromGaps(bytes, count));
+    else {
+      const bitmap = this.#asBitmap();
+      this.count += count;
+      for (let at = 0; at < bytes.length; at++) bitmap[at]! |= bytes[at]!;
+    }
   }
 
-  addAll(other: TextSet): this {
-    this.add({ count: other.count, bytes: other.#bitmap }, true);
-    return this;
+  addTexts(texts: Iterable<number> & { readonly length: number }): void {
+    this.count += texts.length;
+    if (this.#bitmap === undefined && this.count * FEW < this.#textCount)
+      for (const text of texts) this.#few.push(text);
+    else setBits(this.#asBitmap(), texts);
   }
 
   texts(): Int32Array {
-    return fromBitmap(this.#bitmap, Math.min(this.#textCount, this.count));
+    if (this.#bitmap !== undefined) return fromBitmap(this.#bitmap, Math.min(this.#textCount, this.count));
+    return new Int32Array(new Set(this.#few)).sort();
   }
+
+  #asBitmap(): Uint8Array {
+    this.#bitmap ??= setBits(new Uint8Array(bitmapBytes(this.#textCount)), this.#few);
+    return this.#bitmap;
+  }
+}
+
+function setBits(bitmap: Uint8Array, texts: Iterable<number>): Uint8Array {
+  for (const text of texts) bitmap[text >> 3]! |= 1 << (text & 7);
+  return bitmap;
 }
 
 /** `positions` and `lengths` can have one entry for all. */

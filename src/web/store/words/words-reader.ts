@@ -71,7 +71,9 @@ export class Words {
     };
     this.#visit(start, true, (list) => (verdict === 'sure' ? sure : all).add(list), isWanted);
     const texts = sure.texts();
-    return { texts: all.count === 0 ? texts : all.addAll(sure).texts(), sure: texts };
+    if (all.count === 0) return { texts, sure: texts };
+    all.addTexts(texts);
+    return { texts: all.texts(), sure: texts };
   }
 
   /** For each text: 0 if it lacks the word, MANY if it may have it several times, and otherwise its number of words plus 1. */
