@@ -149,6 +149,8 @@ suite('_bulk', () => {
       'app-2027.01.07': 0,
       'app-2027.01.05,app-2027.02.01': 3,
       'app-2027.01.*': 4,
+      'a*-2027.01.05': 2,
+      'a*-2027.01.*': 4,
       'app-*,app-2027.01.05': 6,
       'app-*,-app-2027.01.05': 4,
     }))
@@ -156,6 +158,8 @@ suite('_bulk', () => {
     assert.equal((await web.request('/app-2027.01.05/_search?q=day:2027.01.06')).body.hits.total.value, 0);
     assert.equal((await web.request('/app-2027.01.05/_pit', { method: 'POST' })).status, 400);
     assert.equal((await web.request('/other-2027.01.05/_count')).status, 404);
+    await create('app-2027.01.05');
+    assert.equal((await web.request('/app-2027.01.05/_count')).body.count, 2);
   });
 
   test('creates a deleted topic again, also for requests at the same time', async () => {

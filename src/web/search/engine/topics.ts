@@ -56,10 +56,9 @@ async function namedTopics(
   choice: TopicChoice,
 ): Promise<readonly MetadataResponseTopic[]> {
   const parts = partsOf(expression);
-  const daily = new Map((await dailyNames(kafka, parts)).map(({ name, topic }) => [name, topic]));
-  // A pattern may match other topics too.
-  const all = parts.flatMap((part) =>
-    daily.has(part) && part.includes('*') ? [part, daily.get(part)!] : (daily.get(part) ?? part),
+  const daily = Map.groupBy(await dailyNames(kafka, parts), ({ name }) => name);
+  const all = parts.flatMap(
+    (part) => daily.get(part)?.flatMap(({ topic, hasOwn }) => (hasOwn ? [part, topic] : topic)) ?? part,
   );
   if (all.some((part) => part.includes('*') || part.startsWith('-'))) return matching(kafka, all, choice);
   const names = [...new Set(all)];
