@@ -30,7 +30,7 @@ import { checkTransactionsEnded, refuseOpenTransactions } from './targets.ts';
 import { inParallel } from './workers.ts';
 
 const UNRECORDED =
-  'The restore cannot skip it, because it cannot record the gap in the setting restore.point: that needs feature level 9 and AlterConfigs, and has room for some hundred gaps';
+  'The restore cannot skip it, because it cannot record the gap in the setting restore.point: that needs AlterConfigs, and has room for some hundred gaps';
 const LAST_CHANCE = 'Unless you put back a good copy, the next attempt leaves it out for good';
 
 export interface TopicContext extends RestoreContext, PreparedTopic {

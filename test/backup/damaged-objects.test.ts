@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { Transfer, verifyBackup } from '../../src/backup/index.ts';
+import { RestoreMarks } from '../../src/backup/restore-marks.ts';
 import { memoryStore } from '../../src/object-store/index.ts';
 import { keysOf, partitionOf } from '../disaster-recovery/disasters.ts';
 import { done, startCluster } from '../disaster-recovery/lab.ts';
@@ -128,16 +129,12 @@ test('segments that disappear together with their manifest leave no gap', async 
   assert.equal(await restored(), '0a');
 });
 
-test('below feature level 9, a restore leaves no mark, and so no gap', async (t) => {
-  const { cluster, store, segments, restore, restored } = await savedNightly(t);
-  Object.defineProperty(cluster.servers[0]!.parts.node.metadata, 'featureLevel', { value: 8 });
-  assert.deepEqual((await restore({ as: 'whole' })).findings, []);
-  const given = await restore({ as: 'given', settings: { 'restore.point': 'x' } });
-  assert.match(given.failed[0]!.error, /ignores restore\.point/);
+test('a restore that cannot record a gap leaves none', async (t) => {
+  const { store, segments, restore, restored } = await savedNightly(t);
+  t.mock.method(RestoreMarks.prototype, 'set', async () => false);
   await store.remove([segments[1]!]);
-  assert.match((await restore()).failed[0]!.error, /needs feature level 9/);
+  assert.match((await restore()).failed[0]!.error, /cannot record the gap/);
   assert.equal(await restored(), '0a');
-  assert.doesNotMatch(await done(cluster, 'topic describe copy whole'), /restore\.point/);
 });
 
 test('a transaction whose abort is in a lost segment stays hidden when its producer commits again', async (t) => {
