@@ -36,9 +36,12 @@ function cluster(...topics: TopicImage[]) {
       return () => listeners.delete(listener);
     },
   } as unknown as Metadata;
-  const status = { failure: undefined, logStartOffset: 3, lastStableOffset: 9, isLeader: true, replicaId: 7 };
+  const offsets = { logStartOffset: 3, lastStableOffset: 9, highWatermark: 9, logEndOffset: 9 };
+  const status = { ...offsets, failure: undefined, isLeader: true, replicaId: 7 };
+  const settings = { cleanupCompact: false, isRestoring: false };
+  const endOffsetForEpoch = () => ({ endOffset: status.logEndOffset });
   const partitions = {
-    get: (name: string) => ({ topicId: `id-${name}`, settings: { cleanupCompact: false }, status }),
+    get: (name: string) => ({ topicId: `id-${name}`, settings, status, endOffsetForEpoch }),
   } as unknown as PartitionDirectory;
   const log = { flushedOffset: -1, compactedTo: 0, localStartOffset: 3, revision: '0.0', epochsIn: () => [[1, 3]] };
   const logs = { logs: { get: () => log } } as never;
@@ -53,6 +56,7 @@ function cluster(...topics: TopicImage[]) {
     config,
     change,
     status,
+    settings,
     log,
   };
 }
@@ -74,9 +78,24 @@ test('topics with searchable=true and a replica on this node are indexed', () =>
     revision: '0.0',
     isExact: true,
     isCompacted: false,
+    readable: { from: 3, to: 9 },
     analyzer: 'standard',
   };
   assert.deepEqual(searchable.list(null), [partition]);
+});
+
+test('only a leader that would answer a consumer with its whole log tells the readable offsets', () => {
+  const readable = (ofStatus: object, ofSettings = {}) => {
+    const { searchable, status, settings } = cluster(topic('a', [1], { searchable: 'true' }));
+    Object.assign(status, ofStatus);
+    Object.assign(settings, ofSettings);
+    return searchable.list('a')[0]!.readable;
+  };
+  assert.deepEqual(readable({}), { from: 3, to: 9 });
+  assert.equal(readable({ isLeader: false }), undefined);
+  assert.equal(readable({ lastStableOffset: 5 }), undefined, 'a transaction is open');
+  assert.equal(readable({ logEndOffset: 12 }), undefined, 'a new leader has records that may be committed');
+  assert.equal(readable({}, { isRestoring: true }), undefined);
 });
 
 test('a changed setting starts the index', () => {
