@@ -64,7 +64,8 @@ go_clients() {
   local stamp
   stamp=$({ go version; find "$here/clients/go" -type f -print0 | sort -z | xargs -0 cat; } | digest)
   fresh go "$stamp" && return 0
-  (cd "$here/clients/go" && go build -o "$cache/bin/" ./cmd/...)
+  # Go does not repeat a download that has timed out.
+  (cd "$here/clients/go" && { go mod download || go mod download; } && go build -o "$cache/bin/" ./cmd/...)
   done_with go "$stamp"
 }
 
