@@ -67,6 +67,15 @@ suite('OTLP', () => {
     });
   });
 
+  test('keeps both values if a key with a dot has the name of a nested one', async () => {
+    const text = (key: string, stringValue: string) => ({ key, value: { stringValue } });
+    const nested = { key: 'a', value: { kvlistValue: { values: [text('b', 'nested'), text('c', 'alone')] } } };
+    const body = request({ attributes: [text('a.b', 'dotted'), nested] });
+    assert.equal((await post(body, { 'x-chronik-topic': 'same' })).text, '{}');
+    const stored = JSON.parse((await valuesIn(web, 'same'))[0]!);
+    assert.deepEqual([stored['attributes.a.b'], stored['attributes.a.c']], [['dotted', 'nested'], 'alone']);
+  });
+
   test('gives a record its own time, unless the topic would refuse it or delete it at once', async () => {
     const nowMs = Date.now();
     const times = [nowMs - 5_000, nowMs - 86_400_000, nowMs - 30 * 86_400_000, nowMs + 86_400_000];

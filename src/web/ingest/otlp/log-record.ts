@@ -87,8 +87,25 @@ function member(name: string, value: Value): string {
   if (value === null) return '';
   if (!(value instanceof Map)) return `,${JSON.stringify(name)}:${valueJson(value)}`;
   let members = '';
-  for (const [key, each] of value) members += member(`${name}.${key}`, each);
+  for (const [key, each] of value) {
+    if (each instanceof Map) return member(name, flattened(value));
+    members += member(`${name}.${key}`, each);
+  }
   return members;
+}
+
+/** A key with a dot and a nested map can have the same name. Their values become a list, so that none is lost. */
+function flattened(attributes: Attributes): Attributes {
+  const all = new Map<string, Value[]>();
+  const add = (prefix: string, map: Attributes): void => {
+    for (const [key, value] of map) {
+      const name = prefix + key;
+      if (value instanceof Map) add(`${name}.`, value);
+      else if (value !== null) (all.get(name) ?? all.set(name, []).get(name)!).push(value);
+    }
+  };
+  add('', attributes);
+  return new Map(Array.from(all, ([name, values]) => [name, values.length === 1 ? values[0]! : values]));
 }
 
 function valueJson(value: Value): string {
