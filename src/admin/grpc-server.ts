@@ -78,7 +78,7 @@ export async function createGrpcServer(options: GrpcServerOptions): Promise<Grpc
   });
   // Ignore the error: a broken or non-HTTP/2 connection is already closed.
   server.on('sessionError', () => {});
-  server.on('stream', (stream, headers) => void serve(stream, headers, options));
+  server.on('stream', (stream: ServerHttp2Stream, headers) => void serve(stream, headers, options));
   return {
     accept: (socket) => void server.emit('connection', socket),
     close: () => {
@@ -145,8 +145,8 @@ function end(stream: ServerHttp2Stream, { code, message, metadata }: GrpcStatus)
     stream.end();
   } else {
     stream.respond({ ':status': 200, 'content-type': CONTENT_TYPE, ...trailers }, { endStream: true });
-    // Discard the unread rest of the request.
-    stream.close();
+    // Discards the unread rest of the request. The reset of `close` would overtake the response.
+    stream.resume();
   }
 }
 
