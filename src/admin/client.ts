@@ -1,3 +1,4 @@
+import { isIP } from 'node:net';
 import type { ConnectionOptions } from 'node:tls';
 import type Grpc from '@grpc/grpc-js';
 import { forwardedFor } from '../base/index.ts';
@@ -18,6 +19,11 @@ const CONNECT_TIMEOUT_MS = 3_000;
 const CALL_TIMEOUT_MS = 30_000;
 /** Maximum response size; enough for the status of a large cluster. */
 const REPLY_BYTES_MAX = 64 * 1_048_576;
+const CHANNEL = {
+  'grpc.max_receive_message_length': REPLY_BYTES_MAX,
+  'grpc.enable_channelz': 0,
+  'grpc.enable_http_proxy': 0,
+};
 
 /** The cluster refused a command, or no node responds. The message is for users. */
 export class AdminError extends Error {
@@ -48,19 +54,14 @@ function movesRequest(moves: readonly PartitionMove[]) {
 export class AdminClient {
   readonly #grpc: typeof Grpc;
   readonly #addresses: readonly string[];
-  readonly #credentials: Grpc.ChannelCredentials;
+  readonly #tls: ConnectionOptions | undefined;
   #client: Grpc.Client | undefined;
   #address = '';
 
   private constructor(grpc: typeof Grpc, addresses: readonly string[], tls: ConnectionOptions | undefined) {
     this.#grpc = grpc;
     this.#addresses = addresses;
-    const { credentials } = grpc;
-    const checks = tls?.checkServerIdentity === undefined ? {} : { checkServerIdentity: tls.checkServerIdentity };
-    this.#credentials =
-      tls === undefined
-        ? credentials.createInsecure()
-        : credentials.createFromSecureContext(process.getBuiltinModule('node:tls').createSecureContext(tls), checks);
+    this.#tls = tls;
   }
 
   /** Connects to the first address that responds. `tls`: options with a node's certificate, if nodes use TLS. */
@@ -150,11 +151,7 @@ export class AdminClient {
   async #connect(addresses: readonly string[]): Promise<void> {
     const failures: string[] = [];
     for (const address of addresses) {
-      const client = new this.#grpc.Client(address, this.#credentials, {
-        'grpc.max_receive_message_length': REPLY_BYTES_MAX,
-        'grpc.enable_channelz': 0,
-        'grpc.enable_http_proxy': 0,
-      });
+      const client = this.#clientOf(address);
       const problem = await this.#connectionProblem(client);
       if (problem === undefined) {
         this.#client?.close();
@@ -166,6 +163,20 @@ export class AdminClient {
       failures.push(`${address}: ${problem}`);
     }
     throw new AdminError(`no node of the cluster answers (${failures.join('; ')})`);
+  }
+
+  #clientOf(address: string): Grpc.Client {
+    const { Client, credentials } = this.#grpc;
+    if (this.#tls === undefined) return new Client(address, credentials.createInsecure(), CHANNEL);
+    const { checkServerIdentity, createSecureContext } = process.getBuiltinModule('node:tls');
+    const host = address.replace(/^\[|\]?:\d+$/g, '');
+    const check = this.#tls.checkServerIdentity ?? checkServerIdentity;
+    const encrypted = credentials.createFromSecureContext(createSecureContext(this.#tls), {
+      checkServerIdentity: (_, certificate) => check(host, certificate),
+    });
+    // grpc-js always sends a name with SNI, where Node.js refuses an IP address.
+    const name = isIP(host) === 0 ? host : 'chronik-node';
+    return new Client(address, encrypted, { ...CHANNEL, 'grpc.ssl_target_name_override': name });
   }
 
   /** Resolves with undefined once connected, or with the reason why the first attempt failed. */

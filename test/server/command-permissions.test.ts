@@ -1,9 +1,13 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
+import { createSecureServer } from 'node:http2';
+import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { createSecureContext } from 'node:tls';
 import { type ChannelCredentials, Client, credentials, type ServiceError, status } from '@grpc/grpc-js';
+import { AdminClient } from '../../src/admin/client.ts';
 import { methods } from '../../src/admin/methods.ts';
 import { type ClusterOptions, nodeAddresses } from '../../src/cli/connection/cluster-session.ts';
 import { readProperties } from '../../src/config/index.ts';
@@ -37,7 +41,7 @@ test('every command for the cluster is refused without the certificate of a node
     });
     const [address] = await nodeAddresses({ bootstrap: cluster.bootstrapServers } as ClusterOptions);
     const call = async (channel: ChannelCredentials, path: string): Promise<ServiceError | undefined> => {
-      const client = new Client(address!, channel);
+      const client = new Client(address!, channel, { 'grpc.ssl_target_name_override': 'localhost' });
       const pass = (bytes: Buffer): Buffer => bytes;
       try {
         return await new Promise((resolve) => {
@@ -59,3 +63,19 @@ test('every command for the cluster is refused without the certificate of a node
         assert.equal((await call(channel, path))?.code, status.UNAVAILABLE, `${path} ${how}`);
     assert.equal(await call(encrypted({ key: server!, cert: server! }), methods.Status.path), undefined);
   }));
+
+for (const [hosts, isAccepted] of [
+  [['127.0.0.1'], true],
+  [['localhost', 'chronik-node', '127.0.0.2'], false],
+] as const)
+  test(`a command ${isAccepted ? 'accepts' : 'refuses'} a node at 127.0.0.1 with a certificate for ${hosts}`, () =>
+    withFolder(async (folder) => {
+      await secureNode(folder, folder, hosts);
+      const [own, ca] = await Promise.all(['server.pem', 'authority.pem'].map((file) => readFile(join(folder, file))));
+      const tls = { key: own, cert: own, ca };
+      await using node = createSecureServer(tls).listen(0, '127.0.0.1');
+      await once(node, 'listening');
+      const connected = AdminClient.connect([`127.0.0.1:${(node.address() as AddressInfo).port}`], tls);
+      if (isAccepted) (await connected).close();
+      else await assert.rejects(connected, /no node of the cluster answers/);
+    }));
