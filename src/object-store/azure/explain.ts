@@ -29,6 +29,8 @@ const ARCHIVED: Meaning = [
 const PROTECTED: Meaning = ['denied', 'the container has an immutability policy or a legal hold: use one without'];
 
 export const BEYOND_END: Meaning = ['invalid', 'the object ends before the bytes that are asked for'];
+export const BROKEN: Meaning = ['unreachable', 'the connection broke', 'soon'];
+export const INCOMPLETE: Meaning = ['unreachable', 'its answer is incomplete, or no XML', 'soon'];
 export const HIERARCHICAL: Meaning = [
   'denied',
   'accounts with a hierarchical namespace (Data Lake Storage) are not supported, because they list objects in another order: use an account without one',
@@ -53,8 +55,8 @@ const CODES: Readonly<Record<string, Meaning>> = {
   BlobImmutableDueToPolicy: PROTECTED,
   BlobImmutableDueToLegalHold: PROTECTED,
   // Not codes of Azure: the client's names for answers that break off.
-  PARSE_ERROR: ['unreachable', 'its answer is incomplete, or no XML', 'soon'],
-  AbortError: ['unreachable', 'the connection broke', 'soon'],
+  PARSE_ERROR: INCOMPLETE,
+  AbortError: BROKEN,
   SnapshotsPresent: ['denied', 'the object has snapshots: delete them'],
 };
 

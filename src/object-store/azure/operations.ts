@@ -5,7 +5,7 @@ import type { BucketInput, ObjectPage } from '../bucket/messages.ts';
 import { readBody } from '../bucket/read-body.ts';
 import { isKey } from '../keys.ts';
 import { blobName, blobPrefix, keyOfBlob } from './blob-names.ts';
-import { AnswerError, BEYOND_END, codeOf, HIERARCHICAL } from './explain.ts';
+import { AnswerError, BEYOND_END, BROKEN, codeOf, HIERARCHICAL, INCOMPLETE } from './explain.ts';
 
 /** The context of one attempt of a request. */
 export interface Sending {
@@ -44,7 +44,10 @@ export const operations = {
       stream.destroy();
       throw new AnswerError(length === 0 ? BEYOND_END : ['invalid', 'it sends more than the bytes that are asked for']);
     }
-    return readBody(stream, range?.into?.subarray(0, length) ?? Buffer.allocUnsafeSlow(length));
+    // The client's error for a body that breaks off has no code.
+    return readBody(stream, range?.into?.subarray(0, length) ?? Buffer.allocUnsafeSlow(length)).catch(() => {
+      throw new AnswerError(BROKEN);
+    });
   },
 
   /** Returns the size. */
@@ -64,6 +67,8 @@ export const operations = {
       })
       .byPage({ maxPageSize: OBJECTS_PER_PAGE, ...(from === undefined ? {} : { continuationToken: from }) });
     const { segment, continuationToken, _response }: ContainerListBlobFlatSegmentResponse = (await pages.next()).value;
+    // The client returns an empty list for any other document, such as a proxy's page.
+    if (!_response.bodyAsText.trimEnd().endsWith('</EnumerationResults>')) throw new AnswerError(INCOMPLETE);
     // Only such accounts tell files from directories. The client drops that element.
     if (_response.bodyAsText.includes('<ResourceType>')) throw new AnswerError(HIERARCHICAL);
     const objects = segment.blobItems.map(({ name, properties }) => ({
