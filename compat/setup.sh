@@ -23,6 +23,15 @@ need() {
   command -v "$1" > /dev/null || { echo "setup: '$1' is not installed; $2" >&2; return 1; }
 }
 
+# Not the newest Python, for which lz4 and PyIceberg have no builds.
+python=python$(cat "$repo/.python-version")
+
+venv() { # folder, requirements
+  need "$python" 'install it with its venv module'
+  "$python" -m venv "$1"
+  "$1/bin/pip" install --quiet --disable-pip-version-check -r "$2"
+}
+
 as_root() {
   if [ "$(id -u)" = 0 ]; then "$@"; else sudo -n "$@"; fi
 }
@@ -40,13 +49,11 @@ debian() {
 }
 
 python() {
-  need python3 'install Python 3.9 or newer with its venv module'
   local stamp
-  stamp=$(digest "$here/clients/python/requirements.txt")-$(python3 --version | tr ' ' -)
+  stamp=$(digest "$here/clients/python/requirements.txt")-$python
   fresh python "$stamp" && return 0
   rm -rf "$cache/venv"
-  python3 -m venv "$cache/venv"
-  "$cache/venv/bin/pip" install --quiet --disable-pip-version-check -r "$here/clients/python/requirements.txt"
+  venv "$cache/venv" "$here/clients/python/requirements.txt"
   done_with python "$stamp"
 }
 
@@ -59,7 +66,7 @@ javascript() {
 }
 
 go_clients() {
-  need go 'install Go 1.24 or newer'
+  need go 'install Go 1.27 or newer'
   # Go itself would link every program again for each commit and each clone.
   local stamp
   stamp=$({ go version; find "$here/clients/go" -type f -print0 | sort -z | xargs -0 cat; } | digest)
@@ -71,7 +78,7 @@ go_clients() {
 
 # A real S3 server. Its first build takes six minutes of processor time.
 s3_server() {
-  need go 'install Go 1.25 or newer'
+  need go 'install Go 1.27 or newer'
   local version=v1.8.0
   fresh s3 "$version" && [ -x "$cache/bin/versitygw" ] && return 0
   GOBIN=$cache/bin go install "github.com/versity/versitygw/cmd/versitygw@$version"
@@ -134,14 +141,12 @@ keycloak() {
 
 # Readers of Iceberg tables: PyIceberg and the Java library.
 iceberg() {
-  need python3 'install Python 3.11 or newer with its venv module'
   need mvn 'install Maven'
   local source=$here/web/iceberg target=$cache/iceberg stamp
-  stamp=$(digest "$source/requirements.txt" "$source/pom.xml")-$(python3 --version | tr " " -)
+  stamp=$(digest "$source/requirements.txt" "$source/pom.xml")-$python
   if ! fresh iceberg "$stamp"; then
     rm -rf "$target"
-    python3 -m venv "$target/venv"
-    "$target/venv/bin/pip" install --quiet --disable-pip-version-check -r "$source/requirements.txt"
+    venv "$target/venv" "$source/requirements.txt"
     mvn -q -B -f "$source/pom.xml" dependency:copy-dependencies -DoutputDirectory="$target/libs"
     done_with iceberg "$stamp"
   fi
@@ -150,15 +155,15 @@ iceberg() {
 
 # elasticdump, ElastAlert and eland. The last two need different versions of Elasticsearch's client.
 search_programs() {
-  need python3 'install Python 3.11 or newer with its venv module'
-  local source=$here/web/search-programs target=$cache/search-programs dump=elasticdump@6.125.1 stamp name
-  stamp=$(digest "$source/elastalert.txt" "$source/eland.txt")-$dump-$(python3 --version | tr " " -)
+  need micromamba 'install it from conda-forge'
+  local source=$here/web/search-programs target=$cache/search-programs dump=elasticdump@6.125.1 stamp
+  stamp=$(digest "$source/elastalert.txt" "$source/eland.txt")-$dump-$python
   if ! fresh search-programs "$stamp"; then
     rm -rf "$target"
-    for name in elastalert eland; do
-      python3 -m venv "$target/$name"
-      "$target/$name/bin/pip" install --quiet --disable-pip-version-check -r "$source/$name.txt"
-    done
+    venv "$target/elastalert" "$source/elastalert.txt"
+    # eland refuses Python 3.14.
+    micromamba create --yes --quiet --prefix "$target/python" --channel conda-forge python=3.13
+    python=$target/python/bin/python3 venv "$target/eland" "$source/eland.txt"
     npm install --prefix "$target" --silent --ignore-scripts --no-audit --no-fund "$dump"
     done_with search-programs "$stamp"
   fi
@@ -172,16 +177,14 @@ postgres_server() {
 
 # PostgreSQL with psql, and its drivers for Python, Java and Go.
 postgres() {
-  need python3 'install Python 3.11 or newer with its venv module'
   need mvn 'install Maven'
-  need go 'install Go 1.25 or newer'
+  need go 'install Go 1.27 or newer'
   postgres_server
   local source=$here/web/postgres target=$cache/postgres jdbc=org.postgresql:postgresql:42.7.15 stamp
-  stamp=$(digest "$source/requirements.txt")-$jdbc-$(python3 --version | tr " " -)
+  stamp=$(digest "$source/requirements.txt")-$jdbc-$python
   if ! fresh postgres "$stamp"; then
     rm -rf "$target"
-    python3 -m venv "$target/venv"
-    "$target/venv/bin/pip" install --quiet --disable-pip-version-check -r "$source/requirements.txt"
+    venv "$target/venv" "$source/requirements.txt"
     mvn -q -B dependency:copy -Dartifact="$jdbc" -DoutputDirectory="$target/libs"
     done_with postgres "$stamp"
   fi
@@ -191,15 +194,13 @@ postgres() {
 
 # Programs that send logs. rsyslog and syslog-ng are only unpacked: they exclude each other, and would start as services.
 shippers() {
-  need python3 'install Python 3.11 or newer with its venv module'
   local requirements=$here/web/shippers/requirements.txt target=$cache/shippers stamp file
   local debs=(rsyslog rsyslog-elasticsearch libestr0 libfastjson4 syslog-ng-core syslog-ng-mod-http syslog-ng-scl libivykis0 libnet1 libpcre3 libwrap0)
   local packages=(@opentelemetry/sdk-logs@3.2.0 @opentelemetry/exporter-logs-otlp-http@0.303.0)
-  stamp="$(digest "$requirements") ${debs[*]} ${packages[*]} $(python3 --version)"
+  stamp="$(digest "$requirements") ${debs[*]} ${packages[*]} $python"
   fresh shippers "$stamp" && return 0
   rm -rf "$target"
-  python3 -m venv "$target/venv"
-  "$target/venv/bin/pip" install --quiet --disable-pip-version-check -r "$requirements"
+  venv "$target/venv" "$requirements"
   npm install --prefix "$target" --silent --ignore-scripts --no-audit --no-fund "${packages[@]}"
   cd "$target"
   apt-get download -o APT::Sandbox::User=root "${debs[@]}" || { as_root apt-get update && apt-get download -o APT::Sandbox::User=root "${debs[@]}"; }
@@ -209,15 +210,13 @@ shippers() {
 
 # Spark, Polars, ClickHouse and Daft, and Debezium with PostgreSQL.
 engines() {
-  need python3 'install Python 3.11 or newer with its venv module'
   need mvn 'install Maven'
   local source=$here/web/engines target=$cache/engines stamp
   postgres_server
-  stamp=$(digest "$source/requirements.txt" "$source/pom.xml")-$(python3 --version | tr " " -)
+  stamp=$(digest "$source/requirements.txt" "$source/pom.xml")-$python
   if ! fresh engines "$stamp"; then
     rm -rf "$target"
-    python3 -m venv "$target/venv"
-    "$target/venv/bin/pip" install --quiet --disable-pip-version-check -r "$source/requirements.txt"
+    venv "$target/venv" "$source/requirements.txt"
     mvn -q -B -f "$source/pom.xml" dependency:copy-dependencies -DoutputDirectory="$target/libs"
     mvn -q -B dependency:copy -Dartifact=org.apache.iceberg:iceberg-spark-runtime-4.1_2.13:1.12.0 -DoutputDirectory="$target/spark"
     done_with engines "$stamp"
@@ -234,7 +233,7 @@ actionlint() {
 
 java_clients() {
   need mvn 'install Maven'
-  need javac 'install a JDK 17 or newer'
+  need javac 'install a JDK 25 or newer'
   local jars=$cache/java/libs stamp
   stamp=$(digest "$here/clients/java/pom.xml")
   if ! fresh jars "$stamp"; then
@@ -318,8 +317,8 @@ native() {
   local source=$repo/bench/load/rdload.c faults=$here/support/faults.c stamp
   stamp=$(digest "$source" "$faults")
   fresh native "$stamp" && [ -x "$cache/bin/rdload" ] && [ -f "$cache/bin/faults.so" ] && return 0
-  gcc -O2 -Wall -Wextra -std=gnu11 -shared -fPIC -o "$cache/bin/faults.so" "$faults" -ldl
-  gcc -O2 -Wall -Wextra -std=gnu11 -o "$cache/bin/rdload" "$source" -lrdkafka -lpthread -lm
+  gcc -O2 -Wall -Wextra -std=gnu23 -shared -fPIC -o "$cache/bin/faults.so" "$faults" -ldl
+  gcc -O2 -Wall -Wextra -std=gnu23 -o "$cache/bin/rdload" "$source" -lrdkafka -lpthread -lm
   done_with native "$stamp"
 }
 

@@ -1,5 +1,5 @@
 // Builds all release artifacts: the npm package, and for each platform a Python wheel and the jars of the JUnit
-// extension. Needs a JDK 17 and Maven for the jars, and Helm for the chart, which is built only if named. Publishes nothing.
+// extension. Needs a JDK 25 and Maven for the jars, and Helm for the chart, which is built only if named. Publishes nothing.
 //
 //   npm run release -- [--platform linux-x64]... [--only npm|python|java|chart]... [--out FOLDER] [--unchecked]
 //

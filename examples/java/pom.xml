@@ -11,6 +11,7 @@
   <version>1</version>
 
   <properties>
+    <java.version>25</java.version>
     <chronik.group>io.chronik</chronik.group>
     <chronik.version>0.8.0</chronik.version>
     <!-- What `npm run release` has built. -->

@@ -30,7 +30,7 @@ export function writeExtension(repository: string, work: string): void {
   );
   writeFileSync(join(work, 'pom.xml'), pom('build', `<dependencies>${dependencies.join('')}</dependencies>`));
   run(work, 'mvn', '-q', '-B', 'dependency:copy-dependencies', `-DoutputDirectory=${libraries}`);
-  const flags = ['--release', '17', '-Xlint:all', '-Werror', '-g', '-cp', join(libraries, '*'), '-d', classes];
+  const flags = ['--release', '25', '-Xlint:all', '-Werror', '-g', '-cp', join(libraries, '*'), '-d', classes];
   const files = globSync('**/*.java', { cwd: sources });
   run(sources, 'javac', ...flags, ...files);
   const javadoc = join(work, 'javadoc');

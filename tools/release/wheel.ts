@@ -17,7 +17,7 @@ Version: ${VERSION}
 Summary: ${DESCRIPTION}, with a pytest fixture
 License-Expression: Apache-2.0
 License-File: LICENSE
-Requires-Python: >=3.9
+Requires-Python: >=3.14
 Classifier: Framework :: Pytest
 ${PRIVATE}${SOURCE}Description-Content-Type: text/plain
 

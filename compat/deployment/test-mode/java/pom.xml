@@ -9,6 +9,7 @@
   <groupId>checks</groupId>
   <artifactId>test-mode</artifactId>
   <version>1</version>
+  <properties><java.version>25</java.version></properties>
 
   <repositories>
     <repository>
