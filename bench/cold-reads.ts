@@ -102,7 +102,7 @@ function ownCpuSeconds(): number {
 async function consume(to: number): Promise<number> {
   const stream = new FetchStream(port);
   let bytes = 0;
-  for (let offset = 0; offset < to; ) {
+  for (let offset = 0; offset < to;) {
     // All batches have the same size, so it says how many there are; the rest of the response is much smaller.
     const batches = Math.floor((await stream.fetch(TOPIC.topic, offset, FETCH_BYTES)) / batch.length);
     bytes += batches * batch.length;

@@ -111,7 +111,7 @@ async function latency(kafka: KafkaClient, end: Promise<unknown>): Promise<numbe
   };
   end.then(stop, stop);
   const latencies: Promise<number>[] = [];
-  for (const startMs = performance.now(); !isOver; ) {
+  for (const startMs = performance.now(); !isOver;) {
     const dueMs = startMs + (latencies.length * 1_000) / PRODUCES_A_SECOND;
     if (dueMs > performance.now()) await sleep(dueMs - performance.now());
     const records = buildBatch([{ value: order(0), timestamp: Date.now() }]);

@@ -46,7 +46,7 @@ let recordId = 0;
 /** Records as a shop might send them, about 120 bytes each. */
 function batch(sizeBytes: number): Buffer {
   const records = [];
-  for (let bytes = 0; bytes < sizeBytes; ) {
+  for (let bytes = 0; bytes < sizeBytes;) {
     const id = recordId++;
     const order = {
       id,
@@ -93,7 +93,7 @@ function readPlainly(folder: string): number {
   let bytes = 0;
   for (const file of globSync(`${folder}/${TOPIC}-*/*.log`)) {
     const descriptor = openSync(file, 'r');
-    for (let left = fstatSync(descriptor).size; left > 0; ) {
+    for (let left = fstatSync(descriptor).size; left > 0;) {
       const count = readSync(descriptor, buffer);
       if (count === 0 || buffer.subarray(0, count).includes(EXACT)) throw new Error('the file has changed');
       left -= count;

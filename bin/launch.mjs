@@ -3,7 +3,7 @@ import { existsSync, readFileSync, statSync } from 'node:fs';
 import module from 'node:module';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 
-const needed = 24;
+const needed = 26;
 if (process.versions.bun || Number(process.versions.node.split('.')[0]) < needed) {
   const runtime = process.versions.bun ? 'Bun' : process.version;
   process.stderr.write(`chronik: needs Node.js ${needed} or newer, but this is ${runtime} (${process.execPath})\n`);

@@ -4,13 +4,13 @@ const { join } = require('node:path');
 
 /** Runs `command` of launch.mjs. `script` is the shell script beside it, which does the same with settings that Node must be started with. */
 module.exports = (command, script) => {
-  const isOld = Number(process.versions.node.split('.')[0]) < 24;
+  const isOld = Number(process.versions.node.split('.')[0]) < 26;
   const hasShell = process.platform !== 'win32' && existsSync('/bin/sh');
   const args = [join(__dirname, script), ...process.argv.slice(2)];
   // Hides the warnings that the shell script disables with Node's flags.
   const [print] = process.listeners('warning');
   process.removeAllListeners('warning').on('warning', (warning) => {
-    if (warning.name !== 'ExperimentalWarning' && warning.code !== 'DEP0123') print?.(warning);
+    if (warning.name !== 'ExperimentalWarning') print?.(warning);
   });
   if (hasShell && isOld && existsSync(join(__dirname, '../node_modules/node/bin/node'))) return runChild(args);
   // Only the server needs the settings, and a parent's channel would be lost.

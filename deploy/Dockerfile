@@ -1,5 +1,5 @@
 # The server with its console, SQL and command line. Build from the root of the repository: docker build -f deploy/Dockerfile -t chronik .
-FROM node:24-slim AS build
+FROM node:26-slim AS build
 WORKDIR /build
 COPY . .
 # The engine for SQL and its catalogue are optional in the package, and a part of the image.
@@ -10,7 +10,7 @@ RUN npm ci --ignore-scripts --no-audit --no-fund && npm run build \
   && npm pkg delete devDependencies peerDependencies peerDependenciesMeta \
   && npm prune --omit=dev --ignore-scripts --no-audit --no-fund
 
-FROM node:24-slim
+FROM node:26-slim
 # CHRONIK_CONTAINER: data is in /data, and the variables and volumes of Kafka's images work.
 ENV NODE_ENV=production CHRONIK_CONTAINER=true
 WORKDIR /opt/chronik

@@ -125,7 +125,7 @@ async function buildTogether(entryPoints) {
     },
     format: 'esm',
     platform: 'node',
-    target: 'node24',
+    target: 'node26',
     // esbuild's replacement keeps a caught error in a `var`, and throws it again in the next round of a loop.
     supported: { using: true },
     metafile: true,

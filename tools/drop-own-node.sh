@@ -3,4 +3,4 @@
 set -e
 cd "$(dirname "$0")/.."
 rm -f node_modules/.bin/node node_modules/node/bin/node
-echo "The Node.js of this checkout cannot run here, so that of the system is used: $(node --version). Chronik needs 24 or newer." >&2
+echo "The Node.js of this checkout cannot run here, so that of the system is used: $(node --version). Chronik needs 26 or newer." >&2

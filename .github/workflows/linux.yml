@@ -24,7 +24,7 @@ jobs:
     runs-on: ubuntu-latest
     # compat/setup.sh installs Debian's packages, and the checks need root for namespaces and mounts.
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
       options: --privileged --init
     timeout-minutes: ${{ (inputs.all || github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 300 || 60 }}
     steps:

@@ -20,11 +20,11 @@ jobs:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
         with:
-          node-version: 24
+          node-version: 26
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
       - run: npm ci
       - run: npm run release -- --unchecked
       - uses: actions/upload-artifact@v6
@@ -49,14 +49,14 @@ jobs:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
         with:
-          node-version: 24
+          node-version: 26
       - uses: actions/setup-python@v6
         with:
-          python-version: "3.12"
+          python-version: "3.14"
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
       - name: A clone starts
         run: |
           npm ci
@@ -73,7 +73,7 @@ jobs:
         working-directory: ${{ runner.temp }}/use
         run: |
           echo '{ "type": "module" }' > package.json
-          npm install "chronik-stream@file:$(ls ./*.tgz)" @duckdb/node-api@2.0.0-r.1
+          npm install "chronik-stream@file:$(ls ./*.tgz)" @duckdb/node-api@2.0.1-r.2
           npx --no -- chronik-server --version
           node use-package.ts node_modules/chronik-stream
       - name: The wheel
@@ -95,7 +95,7 @@ jobs:
   alpine:
     needs: build
     runs-on: ubuntu-latest
-    container: node:24-alpine
+    container: node:26-alpine
     timeout-minutes: 20
     defaults:
       run:
@@ -116,6 +116,6 @@ jobs:
         working-directory: /tmp/use
         run: |
           echo '{ "type": "module" }' > package.json
-          npm install "chronik-stream@file:$(ls ./*.tgz)" @duckdb/node-api@2.0.0-r.1
+          npm install "chronik-stream@file:$(ls ./*.tgz)" @duckdb/node-api@2.0.1-r.2
           npx --no -- chronik-server --version
           node use-package.ts node_modules/chronik-stream

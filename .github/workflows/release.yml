@@ -19,7 +19,7 @@ jobs:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
         with:
-          node-version: 24
+          node-version: 26
       # Every other job waits for this one.
       - if: github.event_name == 'push'
         run: node tools/check-publishing.ts
@@ -80,7 +80,7 @@ jobs:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
         with:
-          node-version: 24
+          node-version: 26
       - uses: azure/setup-helm@v5
       # The job `linux` runs the checks, and nothing is published without it.
       - run: node tools/release.ts --unchecked --only chart
@@ -104,7 +104,7 @@ jobs:
           name: packages
       - uses: actions/setup-node@v6
         with:
-          node-version: 24
+          node-version: 26
       - run: npm publish ./*.tgz --provenance --access public
 
   publish-pypi:
@@ -137,7 +137,7 @@ jobs:
           path: release
       - uses: actions/setup-node@v6
         with:
-          node-version: 24
+          node-version: 26
       - env:
           GPG_KEY: ${{ secrets.GPG_KEY }}
           GPG_PASSPHRASE: ${{ secrets.GPG_PASSPHRASE }}

@@ -65,7 +65,7 @@ export async function withNode(
 
 /** Waits until a server has finished its merges, and returns its CPU seconds. */
 export async function settled(seconds: () => number | Promise<number>): Promise<number> {
-  for (let before = await seconds(); ; ) {
+  for (let before = await seconds(); ;) {
     await pause(3_000);
     const now = await seconds();
     if (now - before < 0.2) return now;

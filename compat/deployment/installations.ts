@@ -57,7 +57,7 @@ function refuseBun(): string {
   const start = `await (await import('chronik-stream/testing')).startTestServer()`;
   for (const program of [`-e "${start}"`, 'node_modules/.bin/chronik-server --version']) {
     const output = run(project, `! node_modules/${BUN}/bin/bun ${program} 2>&1`, { DO_NOT_TRACK: '1' });
-    assert.match(output, /^(ConfigError: Chronik|chronik:) needs Node.js 24 or newer, but this is Bun/m);
+    assert.match(output, /^(ConfigError: Chronik|chronik:) needs Node.js 26 or newer, but this is Bun/m);
   }
   return 'is told to use Node.js';
 }

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { kafkaJars, repositoryRoot } from '../../test/support/system/paths.ts';
 import { readFlags } from '../support/flags.ts';
 
@@ -37,7 +37,7 @@ const question = fc.tuple(
 
 if (values.record === undefined) console.log('give --record VERSION; see --help');
 else {
-  const questions = fc.sample(question, { numRuns: Number(values.count), seed: Number(values.seed) });
+  const questions = await fc.sample(question, { numRuns: Number(values.count), seed: Number(values.seed) });
   const input = questions.map(([...fields]) =>
     [...fields.slice(0, 6), ...(fields[6] as unknown[][]).flat()].join('\t'),
   );

@@ -85,7 +85,7 @@ try {
   console.log(JSON.stringify({ SEGMENT_BYTES, storedBytes: bytes, perGigabyte: perGigabyte(before, written, bytes) }));
   const log = new RawPartition(client, { topic: TOPIC, partition: 0 }, created!.topicId);
   let readBytes = 0;
-  for (let offset = 0; offset < localStart; ) {
+  for (let offset = 0; offset < localStart;) {
     const found = await log.fetch(offset, 8 * 1024 * 1024);
     readBytes += found.bytes.length;
     for (const at of iterateBatches(found.bytes)) offset = batchHeader.lastOffset(found.bytes, at) + 1;

@@ -30,7 +30,7 @@ export class CachedRecords {
   /** Reads a replica from an offset to its high watermark; undefined after an error. */
   async read(client: KafkaClient, nodeId: number, from: number): Promise<CachedRead | undefined> {
     const numbers = new Map<number, number>();
-    for (let nextOffset = from; ; ) {
+    for (let nextOffset = from; ;) {
       const partitions = [{ partition: 0, fetchOffset: nextOffset, partitionMaxBytes: BYTES_MAX }];
       const request = { maxWaitMs: 0, minBytes: 1, maxBytes: BYTES_MAX, topics: [{ topic: CACHED, partitions }] };
       const response = await client.call(nodeId, fetchApi, FETCH_VERSION, request).catch(ignoreNoAnswer);

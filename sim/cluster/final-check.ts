@@ -61,7 +61,7 @@ async function verifyPartition(
       const cursor =
         cursors.get(nodeId) ?? new PartitionCursor(client, history, topic, partition, start, `verifier of n${nodeId}`);
       cursors.set(nodeId, cursor);
-      for (let before = -1; cursor.position !== before; ) {
+      for (let before = -1; cursor.position !== before;) {
         before = cursor.position;
         await cursor.fetch(nodeId, nodeId === leaderId, terms);
       }
@@ -103,7 +103,7 @@ async function verifyTransactions(
     for (const nodeId of client.partition(topic.name, partition).replicas) {
       const reader = `verifier of n${nodeId}`;
       const cursor = new CommittedCursor(client, history, topic, partition, 0, reader);
-      for (let before = -1; cursor.position !== before; ) {
+      for (let before = -1; cursor.position !== before;) {
         before = cursor.position;
         await cursor.fetch(nodeId, 0, 1 << 20);
       }

@@ -87,7 +87,7 @@ export class StoreClient implements ObjectStore {
   }
 
   async *list(prefix: string, after = ''): AsyncIterable<ListedObject> {
-    for (let last = after; ; ) {
+    for (let last = after; ;) {
       const from = last;
       const page = await this.#request('list', prefix, () => {
         const { random, quality } = this.#store;

@@ -242,7 +242,7 @@ class RecoveryRun {
 
 async function readAll({ partitions }: Server, end: number): Promise<readonly string[]> {
   const values: string[] = [];
-  for (let offset = 0; offset < end; ) {
+  for (let offset = 0; offset < end;) {
     const read = await partitions.get(TOPIC, 0)!.read(offset, 1 << 20, true, false);
     for (const buffer of read.buffers) {
       for (const at of iterateBatches(buffer)) {

@@ -78,7 +78,7 @@ export async function readCommitted(client: SimClient, place: TopicPartition, by
     return `${topic}-${partition} is stable up to ${stableOffset}, and ends at ${highWatermark}`;
   });
   const seen: SeenRecord[] = [];
-  for (let [offset, empty] = [startOffset, 0]; offset < highWatermark; ) {
+  for (let [offset, empty] = [startOffset, 0]; offset < highWatermark;) {
     const topics = [{ topic, partitions: [{ partition, fetchOffset: offset, partitionMaxBytes: bytesMax }] }];
     const request = { maxWaitMs: 100, minBytes: 1, isolationLevel: 1, topics };
     const answer = await askLeader(

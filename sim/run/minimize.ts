@@ -43,10 +43,10 @@ export async function minimize<P extends Schedule>(
 
 async function cutFaults<F>(faults: readonly F[], attempt: (faults: readonly F[]) => Promise<boolean>): Promise<void> {
   let kept = faults;
-  for (let pieces = 2; kept.length > 0; ) {
+  for (let pieces = 2; kept.length > 0;) {
     const size = Math.ceil(kept.length / pieces);
     let isSmaller = false;
-    for (let start = 0; start < kept.length; ) {
+    for (let start = 0; start < kept.length;) {
       const fewer = [...kept.slice(0, start), ...kept.slice(start + size)];
       if (await attempt(fewer)) {
         kept = fewer;

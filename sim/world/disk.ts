@@ -299,7 +299,7 @@ export class SimulatedDisk {
     if (fate === 2) return writes.slice(0, random.below(writes.length + 1));
     return writes.flatMap((write) => {
       const sectors: UnsyncedWrite[] = [];
-      for (let at = 0; at < write.bytes.length; ) {
+      for (let at = 0; at < write.bytes.length;) {
         const end = Math.min(write.bytes.length, at + SECTOR_BYTES - ((write.position + at) % SECTOR_BYTES));
         if (random.below(2) === 0)
           sectors.push({ position: write.position + at, bytes: write.bytes.subarray(at, end) });

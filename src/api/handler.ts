@@ -18,9 +18,7 @@ export interface SupportedApi {
  *   undefined. `handle` may still check single resources.
  */
 export type Access<Request, Response> =
-  | 'open'
-  | 'each'
-  | ((context: RequestContext, request: Request) => Response | undefined);
+  'open' | 'each' | ((context: RequestContext, request: Request) => Response | undefined);
 
 /**
  * Handles the requests of one Kafka API. The module that does the work creates it from its own services, in a file with

@@ -78,7 +78,7 @@ export interface SavedGeneration extends Generation {
 
 /** Lists the topics in a store, with one request for each topic instead of listing all objects. */
 async function* savedTopics(store: ObjectStore, prefix = TOPICS_PREFIX): AsyncGenerator<TopicId> {
-  for (let key = await firstKey(store, prefix, ''); key !== undefined; ) {
+  for (let key = await firstKey(store, prefix, ''); key !== undefined;) {
     const id = parseTopicKey(key);
     if (id !== undefined) yield id;
     key = await firstKey(store, prefix, id === undefined ? key : topicPrefix(id) + LAST);
@@ -299,7 +299,7 @@ function lastUploaded(found: readonly (RemoteManifest | undefined)[]): RemoteMan
 export async function partitionsIn(store: ObjectStore, id: TopicId): Promise<number> {
   const prefix = topicPrefix(id);
   const partitions: number[] = [];
-  for (let key = await firstKey(store, prefix, ''); key !== undefined; ) {
+  for (let key = await firstKey(store, prefix, ''); key !== undefined;) {
     const name = key.slice(prefix.length).split('/')[0]!;
     partitions.push(Number(name));
     key = await firstKey(store, prefix, `${prefix}${name}/${LAST}`);

@@ -234,7 +234,7 @@ class TargetCheck {
 
   /** To be called with the batches of the backup, in order. */
   async compare(saved: Buffer): Promise<void> {
-    for (let rest = saved; !this.#isConfirmed; ) {
+    for (let rest = saved; !this.#isConfirmed;) {
       if (this.#next < this.#target.startOffset) throw otherRecords(this.#target);
       rest = batchesFrom(rest, this.#next);
       if (rest.length === 0) return;

@@ -47,7 +47,7 @@ export async function compareEnd(
     savedBytes += bytes.length;
     for (const at of iterateBatches(bytes)) collect(bytes, at, saved);
   }
-  for (let offset = from; offset < segment.nextOffset; ) {
+  for (let offset = from; offset < segment.nextOffset;) {
     const bytes = await reader.pending(offset, Math.max(1, savedBytes));
     if (bytes.length === 0) break;
     for (const at of iterateBatches(bytes)) {

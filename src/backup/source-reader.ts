@@ -58,7 +58,7 @@ export class SourceReader {
       fetching?.catch(() => {});
       return fetching;
     };
-    for (let next = fetchFrom(from); next !== undefined; ) {
+    for (let next = fetchFrom(from); next !== undefined;) {
       const { bytes, aborted } = await next;
       this.#signal.throwIfAborted();
       const positions = [...iterateBatches(bytes)];

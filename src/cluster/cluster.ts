@@ -286,7 +286,7 @@ export class Cluster {
   /** Waits until this node has applied everything that the controller has applied. */
   async #catchUp({ channel, watch, addresses }: ClusterComponents): Promise<void> {
     const { logger } = this.#options;
-    for (let isRemoved = false; ; ) {
+    for (let isRemoved = false; ;) {
       if (this.#disposers.disposed) throw stoppedError();
       try {
         await channel.call('controller.position', null, { timeoutMs: POSITION_TIMEOUT_MS, idempotent: true });

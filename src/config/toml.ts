@@ -118,7 +118,7 @@ function refuseRepeated(entries: readonly TomlEntry[], file: string): void {
  */
 function* statements(text: string): Generator<{ readonly source: string; readonly line: number }> {
   let line = 1;
-  for (let start = 0; start < text.length; ) {
+  for (let start = 0; start < text.length;) {
     const end = statementEnd(text, start);
     const source = text.slice(start, end).trim();
     if (source !== '' && !source.startsWith('#')) yield { source, line };

@@ -36,13 +36,7 @@ export function logKey(id: LogId): string {
  * - `closed`: the log is no longer open on this node.
  */
 export type LogErrorReason =
-  | 'disk-full'
-  | 'io-error'
-  | 'damaged'
-  | 'diverged'
-  | 'offset-out-of-range'
-  | 'busy'
-  | 'closed';
+  'disk-full' | 'io-error' | 'damaged' | 'diverged' | 'offset-out-of-range' | 'busy' | 'closed';
 
 /** An operating error of a log. `message` names file, position, topic and partition. */
 export class LogError extends Error {

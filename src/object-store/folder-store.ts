@@ -205,7 +205,7 @@ export class FolderStore implements ObjectStore {
     let passed = '';
     const vanished = new Set<string>();
     // An object that vanishes may have been replaced by a later one, so the rest of its folder is read again.
-    for (let known = -1; vanished.size > known; ) {
+    for (let known = -1; vanished.size > known;) {
       this.#throwIfEnded();
       known = vanished.size;
       for (const key of await keysIn(folder, start, wanted.prefix)) {

@@ -41,7 +41,7 @@ export class PieceReader {
 
   /** Frees the pieces. The caller knows that there are enough. */
   async fill(target: Uint8Array): Promise<void> {
-    for (let filled = 0; filled < target.length; ) {
+    for (let filled = 0; filled < target.length;) {
       if (this.#position === this.#piece.length) {
         this.#piece = (await this.#pieces.next()).value;
         this.#position = 0;

@@ -110,7 +110,7 @@ export class TransactionTracker {
   async lookAhead(endOffset: number, read: ReadSource, { doubtsGaps = false } = {}): Promise<void> {
     let isInDoubt = false;
     const wanted = new Map([...this.#open].filter(([, { nextOffset }]) => nextOffset < endOffset));
-    for (let offset = endOffset; wanted.size > 0; ) {
+    for (let offset = endOffset; wanted.size > 0;) {
       const bytes = await read(offset);
       if (bytes.length === 0) break;
       for (const at of iterateBatches(bytes)) {

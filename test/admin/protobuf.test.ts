@@ -33,8 +33,8 @@ const outer = fc.record(
   plain,
 );
 
-test('a message is decoded as it was encoded', () => {
-  fc.assert(fc.property(outer, (message) => assert.deepEqual(decode(Outer, encode(Outer, message)), message)));
+test('a message is decoded as it was encoded', async () => {
+  await fc.assert(fc.property(outer, (message) => assert.deepEqual(decode(Outer, encode(Outer, message)), message)));
 });
 
 test('fields of a later release are skipped', () => {
@@ -44,8 +44,8 @@ test('fields of a later release are skipped', () => {
   assert.deepEqual(decode(Outer, encode(Later, sent)), expected);
 });
 
-test('any bytes are decoded or cause a ProtobufError', () => {
-  fc.assert(
+test('any bytes are decoded or cause a ProtobufError', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => {
       try {
         decode(Outer, Buffer.from(bytes));

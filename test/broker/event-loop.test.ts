@@ -88,7 +88,7 @@ test('connections of many clients that leave at once are closed in several turns
   while (metrics.connectionsOpen < count) await nextTurn();
   for (const client of clients) client.close();
   let closedAtOnceMax = 0;
-  for (let open = count; open > 0; ) {
+  for (let open = count; open > 0;) {
     await nextTurn();
     closedAtOnceMax = Math.max(closedAtOnceMax, open - metrics.connectionsOpen);
     open = metrics.connectionsOpen;

@@ -191,7 +191,7 @@ describe('a follower', () => {
     await partition.append(batchOf('a'), APPEND);
     follow(-1);
     assert.deepEqual((await fetchOne({ fetchOffset: 1 })).errorCode, ErrorCode.NONE, 'there may be an election');
-    for (let data = await fetchOne({ fetchOffset: 1, maxWaitMs: 5 }); ; ) {
+    for (let data = await fetchOne({ fetchOffset: 1, maxWaitMs: 5 }); ;) {
       if (data.errorCode === ErrorCode.NONE) data = await fetchOne({ fetchOffset: 1, maxWaitMs: 5 });
       else {
         assert.deepEqual(

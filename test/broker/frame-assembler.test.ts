@@ -44,8 +44,8 @@ function feed(into: FrameAssembler, bytes: Buffer, pieceSizes: readonly number[]
 }
 
 describe('the frame assembler', () => {
-  test('frames arrive complete and unchanged, however the bytes are split', () => {
-    fc.assert(
+  test('frames arrive complete and unchanged, however the bytes are split', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.integer({ min: 8, max: 200_000 }), { minLength: 1, maxLength: 6 }),
         fc.array(fc.integer({ min: 1, max: 5000 }), { minLength: 1, maxLength: 5 }),

@@ -45,7 +45,7 @@ describe('a replica whose log is damaged', () => {
   const readAll = async (node: TestNode): Promise<readonly string[]> => {
     const partition = node.partition('t', 0)!;
     const values: string[] = [];
-    for (let next = 0; next < written.length; ) {
+    for (let next = 0; next < written.length;) {
       const read = await partition.read(next, 1 << 20, true, false);
       for (const buffer of read.buffers) {
         for (let at = 0; at < buffer.length; at += batchHeader.sizeBytes(buffer, at)) {

@@ -187,8 +187,8 @@ describe('the planner', () => {
 });
 
 describe('every plan', () => {
-  it('keeps replication factors, racks and fixed partitions, and leaves nothing for a second plan', () => {
-    fc.assert(
+  it('keeps replication factors, racks and fixed partitions, and leaves nothing for a second plan', async () => {
+    await fc.assert(
       fc.property(clusters, ({ members, partitions }) => {
         const { replicas: after } = plan(members, partitions);
         for (const [at, replicas] of after.entries()) {
@@ -204,8 +204,8 @@ describe('every plan', () => {
     );
   });
 
-  it('evens out small partitions and their leaders', () => {
-    fc.assert(
+  it('evens out small partitions and their leaders', async () => {
+    await fc.assert(
       fc.property(clusters, ({ members: all, partitions }) => {
         const members = nodes(new Set(all.map(({ nodeId }) => ownerOf(nodeId))).size);
         const { replicas } = plan(members, partitionsOf(partitions.map((partition) => partition.replicas)));
@@ -218,8 +218,8 @@ describe('every plan', () => {
     );
   });
 
-  it('replaces a node that is gone wherever another is free, and fills no disk beyond its limit', () => {
-    fc.assert(
+  it('replaces a node that is gone wherever another is free, and fills no disk beyond its limit', async () => {
+    await fc.assert(
       fc.property(clusters, fc.nat(2_000), ({ members: all, partitions }, roomMegabytes) => {
         const members = all.filter(({ nodeId }) => ownerOf(nodeId) !== 1);
         const nodeCount = new Set(members.map(({ nodeId }) => ownerOf(nodeId))).size;

@@ -32,7 +32,7 @@ function leaderOf(nodes: TestNodes, partition: number): Partition | undefined {
 
 async function valuesOf(partition: Partition): Promise<readonly string[]> {
   const values: string[] = [];
-  for (let offset = partition.status.logStartOffset; offset < partition.status.highWatermark; ) {
+  for (let offset = partition.status.logStartOffset; offset < partition.status.highWatermark;) {
     const read = await partition.read(offset, 1 << 20, true, false);
     for (const buffer of read.buffers) {
       for (const at of iterateBatches(buffer)) {

@@ -35,7 +35,7 @@ describe('recognizing formats', () => {
 
   it('never takes numbers for CBOR or MessagePack', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.bigInt({ min: 0n, max: 2n ** 64n - 1n }), fc.double(), async (integer, double) => {
+      fc.property(fc.bigInt({ min: 0n, max: 2n ** 64n - 1n }), fc.double(), async (integer, double) => {
         const bytes = Buffer.alloc(8);
         bytes.writeBigUInt64BE(integer);
         assert.match((await decoder.decode(bytes)).format, /^(text|binary)$/);
@@ -47,7 +47,7 @@ describe('recognizing formats', () => {
     );
   });
 
-  it('reads the same values from CBOR and MessagePack as were written', () => {
+  it('reads the same values from CBOR and MessagePack as were written', async () => {
     const value = fc.letrec((tie) => ({
       any: fc.oneof(
         { depthSize: 'small' },
@@ -62,7 +62,7 @@ describe('recognizing formats', () => {
       ),
     })).any;
     const top = fc.dictionary(fc.stringMatching(/^[a-z]{1,8}$/), value, { minKeys: 1 });
-    fc.assert(
+    await fc.assert(
       fc.property(top, (each) => {
         const cbor = decode(encodeCbor(each, { mapSorter: () => 0 }));
         assert.equal(cbor.format, 'cbor');
@@ -95,8 +95,8 @@ describe('recognizing formats', () => {
       assert.deepEqual((decode(Buffer.from(`a16176${hex}`, 'hex')).value as { v: unknown }).v, value, hex);
   });
 
-  it('ends with any bytes, quickly', () => {
-    fc.assert(
+  it('ends with any bytes, quickly', async () => {
+    await fc.assert(
       fc.property(
         fc.uint8Array({ maxLength: 200 }),
         fc.constantFrom(0x81, 0xa1, 0xbf, 0xde, 0xdf, 0xdc, 0x9f),

@@ -23,9 +23,9 @@ describe('JSON with exact numbers', () => {
     assert.equal(parseJson('9007199254740991'), 9007199254740991);
   });
 
-  it('returns integers and decimals of any length as they were written', () => {
+  it('returns integers and decimals of any length as they were written', async () => {
     const digits = fc.stringMatching(/^-?[1-9][0-9]{0,40}(\.[0-9]{0,30}[1-9])?$/);
-    fc.assert(
+    await fc.assert(
       fc.property(digits, (text) => {
         const value = parseJson(`[${text}]`) as unknown[];
         const written = toJson(value).slice(1, -1);
@@ -36,8 +36,8 @@ describe('JSON with exact numbers', () => {
     );
   });
 
-  it('agrees with JSON.parse and JSON.stringify on any value', () => {
-    fc.assert(
+  it('agrees with JSON.parse and JSON.stringify on any value', async () => {
+    await fc.assert(
       fc.property(fc.jsonValue(), (value) => {
         const text = JSON.stringify(value);
         assert.equal(toJson(parseJson(text)), text);

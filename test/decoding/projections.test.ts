@@ -81,7 +81,8 @@ test('JSON: a projected read gives the fields of a complete one, and refuses the
   }));
   const replacements = Buffer.from('{}[]",:\\u0-.e \t\x01\xff', 'latin1');
   let refused = 0;
-  for (const json of fc.sample(object, 3_000)) refused += await compare(plain, Buffer.from(json), 0, replacements);
+  for (const json of await fc.sample(object, { numRuns: 3_000 }))
+    refused += await compare(plain, Buffer.from(json), 0, replacements);
   assert.ok(refused > 1_000, String(refused));
 });
 

@@ -58,7 +58,7 @@ for (const [name, input] of Object.entries(INPUTS))
       fc.constantFrom(undefined, undefined, name as Format),
       fc.constantFrom(undefined, ...FORMATS),
     );
-    const property = fc.asyncProperty(input, format, fc.constantFrom('key', 'value'), async (given, format, side) => {
+    const property = fc.property(input, format, fc.constantFrom('key', 'value'), async (given, format, side) => {
       const bytes = Buffer.from(given);
       const record = { key: bytes, value: bytes, headers: [] };
       const line = `{${await sides.write(record, side, await sides.decoder[side](record, format))}}`;

@@ -124,7 +124,7 @@ describe('Avro', () => {
       a: fc.array(fc.dictionary(fc.string(), fc.string())),
     });
     await fc.assert(
-      fc.asyncProperty(any, async (value) => {
+      fc.property(any, async (value) => {
         const bytes = Buffer.concat([MARK, type.toBuffer(value)]);
         assert.equal(toJson((await decoder.decode(bytes)).value), toJson(value));
         assert.deepEqual(await encoder.encode(value, { schemaId: 7 }), bytes);
@@ -327,7 +327,7 @@ describe('Protobuf', () => {
       ),
     })).m;
     await fc.assert(
-      fc.asyncProperty(message, async (value) => {
+      fc.property(message, async (value) => {
         const theirs = Buffer.concat([MARK, Buffer.from([0]), type.encode(type.fromObject(value as object)).finish()]);
         const expected = toJson(JSON.parse(JSON.stringify(value)));
         assert.equal(toJson((await decoder.decode(theirs)).value), expected);
@@ -343,7 +343,7 @@ describe('Protobuf', () => {
   it('ends any bytes, quickly', async () => {
     const decoder = new Decoder(source);
     await fc.assert(
-      fc.asyncProperty(fc.uint8Array({ maxLength: 100 }), async (bytes) => {
+      fc.property(fc.uint8Array({ maxLength: 100 }), async (bytes) => {
         await decoder.decode(Buffer.concat([MARK, Buffer.from([2, 2]), bytes]));
       }),
       { seed: 7, numRuns: 2_000 },

@@ -118,7 +118,7 @@ test('a page is generated only as fast as its reader receives it', async () => {
     socket.pause();
     socket.write('GET /metrics HTTP/1.1\r\nHost: x\r\n\r\n');
     // The reader accepts nothing: the number of pieces stops growing when the page has reached its memory limit.
-    for (let before = -1; before !== pieces || pieces === 0; ) {
+    for (let before = -1; before !== pieces || pieces === 0;) {
       before = pieces;
       for (let turn = 0; turn < 50; turn++) await new Promise((resolve) => setImmediate(resolve));
       assert.equal((await fetch(`${base}/health`)).status, 200);

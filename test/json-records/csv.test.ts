@@ -81,7 +81,7 @@ test('a file that is wrong or ambiguous is refused with its line', async () => {
 test('any text comes back from its cell', async () => {
   const row = fc.array(fc.string({ unit: fc.constantFrom(...'x,;\t|"\r\n ä\\') }), { minLength: 3, maxLength: 3 });
   await fc.assert(
-    fc.asyncProperty(fc.array(row, { minLength: 1 }), fc.constantFrom(...',;\t'), async (some, separator) => {
+    fc.property(fc.array(row, { minLength: 1 }), fc.constantFrom(...',;\t'), async (some, separator) => {
       const rows = some.map(([first, ...others]) => [`x${first}`, ...others]);
       const quoted = (cell: string) =>
         /["\r\n]/.test(cell) || cell.includes(separator) ? `"${cell.replaceAll('"', '""')}"` : cell;

@@ -67,7 +67,7 @@ export function write(
 export async function read({ client }: Side, topic: string, partition = 0): Promise<string[]> {
   const fetcher = new Fetcher(client);
   const found: string[] = [];
-  for (let offset = 0; ; ) {
+  for (let offset = 0; ;) {
     const fetched = await fetcher.read({ topic, partition, offset }, { maxBytes: 1 << 20, maxWaitMs: 0 });
     for (const records of visibleRecords(fetched))
       for (const each of records) found.push(`${each.offset}:${each.value}@${each.timestamp}`);

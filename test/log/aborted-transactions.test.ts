@@ -20,7 +20,7 @@ test('thousands of aborted transactions are found by offset, also after a restar
   const random = new SeededRandom(3);
   const all = ranges(random);
   const packed = new AbortedTransactions(DEFAULT_LIMITS);
-  for (let at = 0; at < COUNT; ) {
+  for (let at = 0; at < COUNT;) {
     const some = all.slice(at, at + 1 + random.below(5));
     at += some.length;
     const oldestOpen = all.slice(at).reduce((least, { firstOffset }) => Math.min(least, firstOffset), Infinity);

@@ -315,7 +315,7 @@ export class CrashRun {
     assert.equal(entries.length, log.firstIndex - 1);
     const gone = entries.findLast((entry) => entry.kind === EntryKind.Data);
     assert.ok(gone === undefined || endOf(gone) <= log.logStartOffset, 'only deleted records are gone');
-    for (let index = log.firstIndex; index <= log.lastIndex; ) {
+    for (let index = log.firstIndex; index <= log.lastIndex;) {
       const some = await copiedEntries(log, index, log.lastIndex + 1, 20_000);
       assert.ok(some.length > 0);
       entries.push(...some);

@@ -99,10 +99,10 @@ export class Writer {
 /** All batches from `offset` on. */
 export async function readAll(log: PartitionLog, offset = log.logStartOffset, bytesMax = 1 << 20): Promise<Buffer[]> {
   const batches: Buffer[] = [];
-  for (let next = offset; next < log.highWatermark; ) {
+  for (let next = offset; next < log.highWatermark;) {
     const read = await log.read({ offset: next, endOffset: log.highWatermark, bytesMax, atLeastOneBatch: true });
     for (const buffer of read.buffers) {
-      for (let at = 0; at < buffer.length; ) {
+      for (let at = 0; at < buffer.length;) {
         const end = at + 12 + buffer.readInt32BE(at + 8);
         batches.push(Buffer.from(buffer.subarray(at, end)));
         at = end;

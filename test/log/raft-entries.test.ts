@@ -93,7 +93,7 @@ test('entries from segments are read into reusable memory', async () => {
   const { log } = writer;
   assert.ok(log.memoryFrom > 20, 'most of it has left memory');
   for (let round = 0, before = 0; round < 20; round++) {
-    for (let index = log.firstIndex; index < log.memoryFrom; ) {
+    for (let index = log.firstIndex; index < log.memoryFrom;) {
       const { entries, release } = await log.entries(index, log.memoryFrom, 5000);
       assert.equal(entries[0]!.index, index);
       index += entries.length;

@@ -19,7 +19,7 @@ function newPolicy() {
   /** Commits at the given MB/s of each way, and returns the share of the time with direct writes. */
   const load = (seconds: number, wal: number, direct: number, commitBytes = COMMIT_BYTES): number => {
     let directMs = 0;
-    for (const endMs = clock.nowMs + 1000 * seconds; clock.nowMs < endMs; ) {
+    for (const endMs = clock.nowMs + 1000 * seconds; clock.nowMs < endMs;) {
       policy.noteCommit(commitBytes);
       const tookMs = commitBytes / 1000 / (policy.isDirect ? direct : wal);
       if (policy.isDirect) directMs += tookMs;

@@ -95,7 +95,7 @@ export async function fillWithEverything(writer: Writer, count: number): Promise
 /** All entries that are still in the log. */
 export async function allEntries(log: PartitionLog): Promise<Entry[]> {
   const entries: Entry[] = [];
-  for (let index = log.firstIndex; index <= log.lastIndex; ) {
+  for (let index = log.firstIndex; index <= log.lastIndex;) {
     const some = await copiedEntries(log, index, log.lastIndex + 1, 10_000);
     assert.equal(some[0]!.index, index);
     entries.push(...some.map(({ index, term, kind, data }) => ({ index, term, kind, data: Buffer.from(data) })));

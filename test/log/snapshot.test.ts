@@ -67,7 +67,7 @@ test('a snapshot contains everything but the newest entries, which follow as app
   assert.deepEqual(writer.log.hardState, { term: 6, vote: 2, commit: sent.index });
   assert.deepEqual(writer.log.durableHardState, writer.log.hardState);
 
-  for (let index = sent.index + 1; index <= from.log.lastIndex; ) {
+  for (let index = sent.index + 1; index <= from.log.lastIndex;) {
     const entries = await copiedEntries(from.log, index, from.log.lastIndex + 1, 4000);
     writer.log.append(entries);
     index += entries.length;

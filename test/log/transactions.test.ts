@@ -260,7 +260,7 @@ class Run {
     const log = this.#log;
     const endOffset = log.lastStableOffset;
     const found: string[] = [];
-    for (let next = from; next < endOffset; ) {
+    for (let next = from; next < endOffset;) {
       const bytesMax = 1 + this.#random.below(3_000);
       const read = await log.read({ offset: next, endOffset, bytesMax, atLeastOneBatch: true });
       const aborted = [...(await log.abortedTransactions(next, read.nextOffset))];

@@ -42,7 +42,7 @@ async function rotated(slotBytes: number, totalBytesMax: number, commitBytes: nu
 
 /** Resolves when nothing uses the disk any more. */
 async function idle(disk: SimulatedDisk): Promise<void> {
-  for (let before = -1; before !== disk.operationCount; ) {
+  for (let before = -1; before !== disk.operationCount;) {
     before = disk.operationCount;
     for (let turns = 0; turns < 5; turns++) await new Promise((resolve) => setImmediate(resolve));
   }
@@ -121,7 +121,7 @@ test('the write-ahead log comes to rest, although uncommitted entries fill it', 
   waiting.append(Array.from({ length: BATCHES }, (_, at) => dataEntry(at + 1, batch({ baseOffset: at, values }))));
   const { metrics } = manager;
   const bytesMax = 6 * BATCHES * BATCH_BYTES;
-  for (let seen = -1; seen !== disk.operationCount && metrics.walBytes < bytesMax; ) {
+  for (let seen = -1; seen !== disk.operationCount && metrics.walBytes < bytesMax;) {
     seen = disk.operationCount;
     for (let turns = 0; turns < 50; turns++) await turn();
   }

@@ -21,8 +21,8 @@ describe('the placement of replicas', () => {
     assert.deepEqual(placeReplicas(nodes(1), 3, 1, 7), [[1], [1], [1]]);
   });
 
-  it('the numbers of leaders differ by at most one, and replicas are on different nodes', () => {
-    fc.assert(
+  it('the numbers of leaders differ by at most one, and replicas are on different nodes', async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 9 }),
         fc.integer({ min: 1, max: 60 }),
@@ -43,8 +43,8 @@ describe('the placement of replicas', () => {
     );
   });
 
-  it('the event loops of a machine share its partitions, and none has two replicas there', () => {
-    fc.assert(
+  it('the event loops of a machine share its partitions, and none has two replicas there', async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 5 }),
         fc.integer({ min: 1, max: 8 }),
@@ -65,8 +65,8 @@ describe('the placement of replicas', () => {
     );
   });
 
-  it('the replicas of a partition are on as many racks as possible', () => {
-    fc.assert(
+  it('the replicas of a partition are on as many racks as possible', async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 12 }),
         fc.integer({ min: 1, max: 5 }),

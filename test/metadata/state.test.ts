@@ -74,8 +74,8 @@ function withTopics(): MetadataState {
 }
 
 describe('the state of the metadata', () => {
-  it('the same events give the same state, also after encoding and after a snapshot', () => {
-    fc.assert(
+  it('the same events give the same state, also after encoding and after a snapshot', async () => {
+    await fc.assert(
       fc.property(fc.array(event, { maxLength: 40 }), (events) => {
         const state = withTopics();
         for (const each of events) state.apply(each);

@@ -19,6 +19,6 @@ test('the checksum is that of the library for every small size', () => {
   for (let length = 0; length <= 600; length++) assertAsLibrary(length % 7, length);
 });
 
-test('the checksum is that of the library for any range', () => {
-  fc.assert(fc.property(fc.nat(1_000), fc.nat(1_050_000), assertAsLibrary));
+test('the checksum is that of the library for any range', async () => {
+  await fc.assert(fc.property(fc.nat(1_000), fc.nat(1_050_000), assertAsLibrary));
 });

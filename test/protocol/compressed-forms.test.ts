@@ -90,9 +90,9 @@ test('forms that only the strict check refuses are read by all other functions, 
   }
 });
 
-test('the strict check accepts what our own compressors write', () => {
+test('the strict check accepts what our own compressors write', async () => {
   const length = fc.oneof(fc.nat(40), fc.integer({ min: 65_500, max: 65_560 }));
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.constantFrom(...Object.values(Compression)),
       length,

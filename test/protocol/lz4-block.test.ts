@@ -14,7 +14,7 @@ const MATCH_AT_MAX = BLOCK_BYTES - 12;
 /** Literals and repetitions of all lengths and distances. */
 function content(random: SeededRandom): Buffer {
   const bytes = Buffer.alloc(random.pick([40, 300, 5_000, BLOCK_BYTES]));
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const distance = Math.min(at, random.pick([0, random.between(1, 40), random.between(1, 5_000)]));
     const end = Math.min(bytes.length, at + random.between(1, random.pick([20, 70, 600])));
     for (; at < end; at++) bytes[at] = distance === 0 ? random.below(256) : bytes[at - distance]!;

@@ -42,7 +42,7 @@ const record: fc.Arbitrary<RecordInput> = fc.record({
   ),
 });
 
-test('records come back from a batch as they went in, with every codec', () => {
+test('records come back from a batch as they went in, with every codec', async () => {
   const property = fc.property(
     fc.array(record, { minLength: 1, maxLength: 20 }),
     fc.constantFrom(0, 1, 2, 3, 4),
@@ -71,7 +71,7 @@ test('records come back from a batch as they went in, with every codec', () => {
       assert.equal(batchHeader.maxTimestamp(batch, 0), summary.maxTimestamp);
     },
   );
-  fc.assert(property, { numRuns: 200 });
+  await fc.assert(property, { numRuns: 200 });
 });
 
 test('base offset and leader epoch change without touching the CRC', () => {

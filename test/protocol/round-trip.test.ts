@@ -115,7 +115,7 @@ function encode(write: Write, value: unknown, version: number): Buffer {
 }
 
 for (const message of messages) {
-  test(`${message.name} comes back as it was written, in every version`, () => {
+  test(`${message.name} comes back as it was written, in every version`, async () => {
     const read = (codecs as unknown as Record<string, Read>)[`read${message.name}`]!;
     const write = (codecs as unknown as Record<string, Write>)[`write${message.name}`]!;
     for (let version = message.versions.low; version <= message.versions.high; version++) {
@@ -140,7 +140,7 @@ for (const message of messages) {
         assert.deepEqual(encode(write, decoded, version), encoded, 'the decoded value encodes to the same bytes');
         if (version >= message.flexibleFrom) assertUnknownTagIsPassedOver(value);
       });
-      fc.assert(property, { numRuns: RUNS });
+      await fc.assert(property, { numRuns: RUNS });
     }
   });
 }

@@ -103,8 +103,8 @@ for (const [name, options] of [
     { appendBytesMax: 40, inflightMessagesMax: 2, applyBytesMax: 50, quiesceAfterTicks: 4 },
   ],
 ] as const) {
-  test(`whatever the schedule, the core ${name} stays safe, and goes on when all is well again`, () => {
-    fc.assert(
+  test(`whatever the schedule, the core ${name} stays safe, and goes on when all is well again`, async () => {
+    await fc.assert(
       fc.property(fc.array(step, { minLength: 200, maxLength: 1500, size: 'max' }), fc.integer(), (schedule, seed) => {
         let state = seed >>> 0;
         const random = (): number => {
@@ -125,7 +125,7 @@ for (const [name, options] of [
         recover(cluster, watch, 'checkQuorum' in options);
       }),
       // Limits the time for shrinking a failure.
-      { numRuns: 60, interruptAfterTimeLimit: 30_000 },
+      { numRuns: 60, plugins: [fc.interruptAfterTimeLimit(30_000)] },
     );
   });
 }

@@ -31,14 +31,14 @@ test('truncated entries fail their producers, and producers of earlier entries k
   assert.deepEqual(answered, ['2 failed', '3 failed', '1 reached']);
 });
 
-test('each producer gets exactly one answer and never too early, in random schedules', () => {
+test('each producer gets exactly one answer and never too early, in random schedules', async () => {
   const step = fc.oneof(
     fc.record({ kind: fc.constant('add' as const), back: fc.nat(3), deadline: fc.nat(100) }),
     fc.record({ kind: fc.constant('reach' as const), by: fc.nat(5) }),
     fc.record({ kind: fc.constant('fail' as const) }),
     fc.record({ kind: fc.constant('expire' as const), now: fc.nat(100) }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 200 }), (steps) => {
       const queue = new AckQueue();
       const outcomes = new Map<number, AckOutcome[]>();

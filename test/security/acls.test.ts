@@ -203,8 +203,8 @@ describe('ACLs', () => {
     fc.constantFrom('a', 'ab', 'abc', 'b'),
   );
 
-  test('the order of ACLs does not matter, and removing a prohibition never removes a permission', () => {
-    fc.assert(
+  test('the order of ACLs does not matter, and removing a prohibition never removes a permission', async () => {
+    await fc.assert(
       fc.property(fc.array(anyRule, { maxLength: 8 }), fc.nat(), question, (rules, index, [user, operation, topic]) => {
         const ask = (some: readonly AclRule[]) => authorizerOf(some).allows(client(user), operation, Topic, topic);
         const answer = ask(rules);

@@ -4,8 +4,8 @@ import { TokenBucket } from '../../src/base/index.ts';
 import { entitiesOf, entityName, entityOf, quotaProblem, readEntity } from '../../src/security/index.ts';
 import { fc } from '../support/fast-check.ts';
 
-test('a client keeps its rate, whatever the size of its requests', () => {
-  fc.assert(
+test('a client keeps its rate, whatever the size of its requests', async () => {
+  await fc.assert(
     fc.property(
       fc.integer({ min: 100_000, max: 10_000_000 }),
       fc.array(fc.integer({ min: 1, max: 200_000 }), { minLength: 50, maxLength: 400 }),

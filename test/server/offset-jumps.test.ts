@@ -59,7 +59,7 @@ async function startFilled(t: TestContext, settings: Record<string, string | num
     async read(from: number): Promise<number[]> {
       const fetcher = new Fetcher(client);
       const offsets: number[] = [];
-      for (let offset = from; offset < end; ) {
+      for (let offset = from; offset < end;) {
         const fetched = await fetcher.read({ topic: TOPIC, partition: 0, offset }, { maxBytes: 1 << 20 });
         for (const records of visibleRecords(fetched)) offsets.push(...records.map((each) => each.offset));
         offset = fetched.nextOffset;

@@ -71,7 +71,7 @@ async function join(server: TestServer, memberId: string, topicId: string): Prom
     const { coordinators } = await client.request<FindCoordinatorResponse>(ApiKey.FindCoordinator, 4, key);
     if (coordinators[0]!.errorCode === ErrorCode.NONE) break;
   }
-  for (let memberEpoch = 0; ; ) {
+  for (let memberEpoch = 0; ;) {
     const answer = await client.request<ShareGroupHeartbeatResponse>(ApiKey.ShareGroupHeartbeat, 1, {
       groupId: 'workers',
       memberId,

@@ -69,5 +69,5 @@ test('an import on an old Node.js says which version the package needs', () => {
     Object.defineProperty(process.versions, 'node', { value: '20.19.0' });
     await import(${JSON.stringify(import.meta.resolve('../../src/protocol/index.ts'))});`;
   const { stderr } = spawnSync(process.execPath, ['--input-type=module', '--eval', program], { encoding: 'utf8' });
-  assert.match(stderr, /needs Node.js 24 or newer, but this is Node.js 20.19.0/);
+  assert.match(stderr, /needs Node.js 26 or newer, but this is Node.js 20.19.0/);
 });

@@ -115,7 +115,7 @@ function offsetsOf(batches: readonly Buffer[]): number[] {
 async function consume({ kafka }: Server, from: number, to: number, bytesMax: number): Promise<number[]> {
   const client = await WireClient.connect(kafka.port);
   const found: number[] = [];
-  for (let offset = from; offset < to; ) {
+  for (let offset = from; offset < to;) {
     const partitions = [{ partition: 0, fetchOffset: offset, partitionMaxBytes: bytesMax }];
     const topics = [{ topic: TOPIC, topicId: ZERO_UUID, partitions }];
     const request = { maxWaitMs: 100, minBytes: 1, maxBytes: 50 << 20, isolationLevel: READ_COMMITTED, topics };

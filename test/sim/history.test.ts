@@ -62,9 +62,9 @@ const callsArbitrary = fc
     });
   });
 
-test('a history is accepted if and only if it is linearizable', () => {
+test('a history is accepted if and only if it is linearizable', async () => {
   let accepted = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(callsArbitrary, (calls) => {
       const expected = isLinearizable(calls, 0);
       if (expected) accepted++;

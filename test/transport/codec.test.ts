@@ -174,12 +174,12 @@ function sentOf([someGroups, numbered]: readonly [
   return numbered.map(([at, message]) => ({ group: someGroups[at % someGroups.length]!, message }));
 }
 
-test('messages are decoded as they were encoded, however their bytes are split', () => {
+test('messages are decoded as they were encoded, however their bytes are split', async () => {
   const sizes = fc.array(fc.oneof(fc.integer({ min: 1, max: 50 }), fc.integer({ min: 1, max: 70_000 })), {
     minLength: 1,
     maxLength: 4,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(conversations, sizes, (conversation, pieceSizes) => {
       const sent = sentOf(conversation);
       const received: Sent[] = [];
@@ -190,8 +190,8 @@ test('messages are decoded as they were encoded, however their bytes are split',
   );
 });
 
-test('a changed byte is detected before its message is delivered', () => {
-  fc.assert(
+test('a changed byte is detected before its message is delivered', async () => {
+  await fc.assert(
     fc.property(conversations, fc.nat(), fc.integer({ min: 1, max: 255 }), (conversation, place, change) => {
       const sent = sentOf(conversation);
       const bytes = encode(sent);
@@ -226,8 +226,8 @@ test('checksums cover each byte of a batch and of its frame', () => {
   }
 });
 
-test('random bytes cause a WireError and no other error', () => {
-  fc.assert(
+test('random bytes cause a WireError and no other error', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 400 }), fc.integer({ min: 1, max: 8 }), (noise, type) => {
       const head = Buffer.concat([Buffer.alloc(16), Buffer.from(noise)]);
       const writer = new FrameWriter(pool);
@@ -254,9 +254,9 @@ function forge(bytes: Buffer, change: (head: Buffer) => void): Buffer {
   return bytes;
 }
 
-test('forged heads with correct checksums are decoded or cause a WireError', () => {
+test('forged heads with correct checksums are decoded or cause a WireError', async () => {
   const changes = fc.array(fc.tuple(fc.nat(), fc.nat(255)), { minLength: 1, maxLength: 4 });
-  fc.assert(
+  await fc.assert(
     fc.property(conversations, changes, (conversation, places) => {
       const forged = forge(encode(sentOf(conversation)), (head) => {
         for (const [place, value] of places) if (head.length > 0) head[place % head.length] = value;
@@ -271,10 +271,10 @@ test('forged heads with correct checksums are decoded or cause a WireError', () 
   );
 });
 
-test('forged calls and Hellos are decoded or cause a WireError', () => {
+test('forged calls and Hellos are decoded or cause a WireError', async () => {
   const json = fc.json({ maxDepth: 3 }).map((text) => Buffer.from(text));
   const noise = fc.uint8Array({ maxLength: 60 }).map((bytes) => Buffer.from(bytes));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(json, noise), (head) => {
       const frame = encodeFrame(FrameType.Call, head);
       const headEnd = checkFrame(frame);

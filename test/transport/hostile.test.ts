@@ -25,7 +25,7 @@ const hello = (changes: object = {}): Buffer =>
 async function sendAndWait(port: number, bytes: Buffer): Promise<Buffer> {
   const socket = connect({ host: '127.0.0.1', port });
   const chunks: Buffer[] = [];
-  socket.on('data', (chunk) => chunks.push(chunk));
+  socket.on('data', (chunk: Buffer) => chunks.push(chunk));
   socket.on('error', () => {});
   // Unlike `once`, this does not fail when the node resets the connection.
   const closed = new Promise((resolve) => socket.once('close', resolve));

@@ -11,8 +11,8 @@ const textOf = (source: string, isFormatted?: boolean): string =>
     .join('');
 
 describe('JSON as text', () => {
-  it('is formatted as JSON.stringify does it', () => {
-    fc.assert(
+  it('is formatted as JSON.stringify does it', async () => {
+    await fc.assert(
       fc.property(fc.jsonValue(), (value) => {
         assert.equal(textOf(JSON.stringify(value)), JSON.stringify(value, null, 2));
         assert.equal(textOf(JSON.stringify(value, null, 4)), JSON.stringify(value, null, 2));

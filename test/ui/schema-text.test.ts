@@ -3,8 +3,8 @@ import { test } from 'node:test';
 import { compareLines, readable } from '../../ui/src/pages/schemas/text.ts';
 import { fc } from '../support/fast-check.ts';
 
-test('a schema is broken into lines without changing it', () => {
-  fc.assert(
+test('a schema is broken into lines without changing it', async () => {
+  await fc.assert(
     fc.property(fc.json(), (json) => {
       const text = readable(json, 'JSON');
       assert.equal(text.replaceAll(/\s/g, ''), json.replaceAll(/\s/g, ''));
@@ -17,11 +17,11 @@ test('a schema is broken into lines without changing it', () => {
   );
 });
 
-test('the lines of a difference make up both texts', () => {
+test('the lines of a difference make up both texts', async () => {
   const text = fc
     .array(fc.constantFrom('a', 'b', 'c', 'd', 'e'), { minLength: 1, maxLength: 30 })
     .map((all) => all.join('\n'));
-  fc.assert(
+  await fc.assert(
     fc.property(text, text, (before, after) => {
       const lines = compareLines(before, after);
       const without = (change: string) =>

@@ -3,8 +3,7 @@ export type Unit = 'ms' | 'seconds' | 'minutes' | 'hours' | 'bytes';
 
 /** The number for the server, as a string so that large ones keep their digits, or a parse error. */
 export type Amount =
-  | { readonly value: string; readonly error?: undefined }
-  | { readonly value?: undefined; readonly error: string };
+  { readonly value: string; readonly error?: undefined } | { readonly value?: undefined; readonly error: string };
 
 const PERIODS: readonly (readonly [RegExp, number])[] = [
   [/^(ms|milliseconds?)$/i, 1],

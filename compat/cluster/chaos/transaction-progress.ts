@@ -28,7 +28,7 @@ export class TransactionProgress {
   async resumes(allServe: () => boolean, settleMs: number): Promise<number> {
     this.#note();
     const began = performance.now();
-    for (let servingMs = 0; ; ) {
+    for (let servingMs = 0; ;) {
       const still = this.#stillSince(began);
       if (still.length === 0) return servingMs;
       if (servingMs > SERVING_MS_MAX) {

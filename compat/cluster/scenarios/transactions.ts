@@ -36,7 +36,7 @@ async function killCoordinators(stage: Stage, cluster: Cluster, isDone: () => bo
       node.launch();
       await allInSync(cluster, 60_000);
     }
-    for (const endMs = performance.now() + (partitions > 0 ? PAUSE_MS : 500); performance.now() < endMs && !isDone(); )
+    for (const endMs = performance.now() + (partitions > 0 ? PAUSE_MS : 500); performance.now() < endMs && !isDone();)
       await pause(200);
   }
   return kills;

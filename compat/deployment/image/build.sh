@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # build.sh FOLDER: builds deploy/Dockerfile. Leaves the files of the image in FOLDER/root, and its description in FOLDER/image.json.
-# No registry of images is needed: node:24-slim is imitated by this machine's Node, npm, shell and C library.
+# No registry of images is needed: node:26-slim is imitated by this machine's Node, npm, shell and C library.
 set -euo pipefail
 work=$1
 checkout=$(cd "$(dirname "${BASH_SOURCE[0]}")/../../.." && pwd)
@@ -31,7 +31,7 @@ if [ -n "${NODE_EXTRA_CA_CERTS:-}" ]; then
   echo 'cafile=/etc/ssl/registry.pem' >> "$root/usr/local/etc/npmrc"
 fi
 buildah config --env PATH=/usr/local/bin:/usr/bin "$base"
-buildah commit --quiet --rm "$base" docker.io/library/node:24-slim > /dev/null
+buildah commit --quiet --rm "$base" docker.io/library/node:26-slim > /dev/null
 
 buildah bud --pull-never --format docker --file "$checkout/deploy/Dockerfile" --tag chronik "$checkout"
 buildah inspect --type image chronik > "$work/image.json"

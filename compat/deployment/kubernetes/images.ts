@@ -32,7 +32,7 @@ export function buildImages(work: string): void {
   relink(join(root, 'usr/local/bin/chronik-server'), server.slice(root.length));
   buildah('commit', '--quiet', '--rm', previous, archive('previous.tar', `chronik:${PREVIOUS_RELEASE}`));
 
-  const sandbox = buildah('from', '--pull-never', 'docker.io/library/node:24-slim');
+  const sandbox = buildah('from', '--pull-never', 'docker.io/library/node:26-slim');
   buildah('config', '--entrypoint', '["sleep", "infinity"]', sandbox);
   buildah('commit', '--quiet', '--rm', sandbox, archive('sandbox.tar', SANDBOX_IMAGE));
 }

@@ -4,7 +4,7 @@ export async function shrink<Step>(
   stillFails: (steps: readonly Step[]) => Promise<boolean>,
 ): Promise<readonly Step[]> {
   let kept = steps;
-  for (let size = steps.length; size > 1; ) {
+  for (let size = steps.length; size > 1;) {
     size = Math.ceil(Math.min(size, kept.length) / 2);
     for (let end = kept.length - 1; end > 0; end -= size) {
       const shorter = [...kept.slice(0, Math.max(0, end - size)), ...kept.slice(end)];

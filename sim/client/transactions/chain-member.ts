@@ -144,7 +144,7 @@ export class ChainMember extends GroupMember {
     const transaction = history.ledger.begin(history.newProducer(), client.name, orders);
     const partitions = client.topic(INVOICES)!.partitions.length;
     let outcome: StepOutcome = 'done';
-    for (let left = orders.length; left > 0 && outcome === 'done'; ) {
+    for (let left = orders.length; left > 0 && outcome === 'done';) {
       const count = random.between(1, left);
       left -= count;
       const giveUpMs = random.pick([0, session.terms.timeoutMs * 2]);

@@ -365,7 +365,7 @@ async function readAll(log: PartitionLog): Promise<EntryLog> {
   const index = log.firstIndex - 1;
   result.restart({ ...result.snapshot, index, term: log.termAt(index)! });
   result.hardState = log.hardState;
-  for (let index = log.firstIndex; index <= log.lastIndex; ) {
+  for (let index = log.firstIndex; index <= log.lastIndex;) {
     const entries = await copiedEntries(log, index, log.lastIndex + 1, Number.POSITIVE_INFINITY);
     result.append(entries);
     index += entries.length;

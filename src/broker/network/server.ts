@@ -103,7 +103,7 @@ export class NetworkServer {
         hasSlowReads = true;
         logger.warn(
           {},
-          `with Node.js ${process.version}, TLS connections allocate a buffer for each read and take more CPU time: use Node.js 24`,
+          `with Node.js ${process.version}, TLS connections allocate a buffer for each read and take more CPU time: use Node.js 26`,
         );
       },
       waitForRoom: options.waitForRoom,

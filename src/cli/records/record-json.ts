@@ -128,7 +128,7 @@ function textOf(source: string, name: string): string | null {
 /** Removes spaces and needless escapes, so that a key does not depend on its JSON formatting. Numbers are unchanged. */
 function compact(source: string): string {
   let text = '';
-  for (let at = 0; at < source.length; ) {
+  for (let at = 0; at < source.length;) {
     const end = source[at] === '"' ? valueEnd(source, at) : at + 1;
     if (end > at + 1) text += JSON.stringify(JSON.parse(source.slice(at, end)));
     else if (!SPACE.includes(source[at]!)) text += source[at];
@@ -205,7 +205,7 @@ const SPACE = ' \t\r\n';
 /** Splits a valid JSON object into its names and the source text of their values. */
 function members(source: string): [string, string][] {
   const found: [string, string][] = [];
-  for (let at = afterSpace(source, 1); source[at] !== '}'; ) {
+  for (let at = afterSpace(source, 1); source[at] !== '}';) {
     const nameEnd = valueEnd(source, at);
     const start = afterSpace(source, afterSpace(source, nameEnd) + 1);
     const end = valueEnd(source, start);
@@ -219,7 +219,7 @@ function members(source: string): [string, string][] {
 /** The source of each element of a valid JSON array. */
 function elements(source: string): string[] {
   const found: string[] = [];
-  for (let at = afterSpace(source, 1); source[at] !== ']'; ) {
+  for (let at = afterSpace(source, 1); source[at] !== ']';) {
     const end = valueEnd(source, at);
     found.push(source.slice(at, end));
     at = afterSpace(source, end);

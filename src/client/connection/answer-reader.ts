@@ -19,7 +19,7 @@ export class AnswerReader {
 
   /** Returns false if the bytes are not in the Kafka protocol. */
   add(chunk: Buffer): boolean {
-    for (let at = 0; at < chunk.length; ) {
+    for (let at = 0; at < chunk.length;) {
       const target = this.#target;
       const count = chunk.copy(target, this.#filled, at);
       at += count;

@@ -170,7 +170,7 @@ class Redrive {
     let done: { readonly after: number; readonly mark: string | undefined } | undefined;
     try {
       // The sizes of the originals are unknown until they are read, so the number of letters in a round adapts.
-      for (let at = 0, count = letters.length; at < letters.length; ) {
+      for (let at = 0, count = letters.length; at < letters.length;) {
         const round = letters.slice(at, at + count);
         const budget = { bytes: round.length === 1 ? Number.POSITIVE_INFINITY : ROUND_BYTES };
         const originals = await originalsOf(this.#client, this.#fetcher, round, budget);

@@ -80,7 +80,7 @@ async function sendInBatches<Input extends RecordInput>(
   send: (batch: readonly Input[]) => Promise<void>,
 ): Promise<void> {
   let countMax = records.length;
-  for (let first = 0; first < records.length; ) {
+  for (let first = 0; first < records.length;) {
     let end = first + 1;
     for (let bytes = sizeOf(records[first]!); end < Math.min(records.length, first + countMax); end++) {
       bytes += sizeOf(records[end]!);

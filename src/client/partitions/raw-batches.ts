@@ -126,7 +126,7 @@ export function requireRestore(broker: KafkaConnection): void {
 
 /** The position after the batch that ends before this offset; -1 if there is none. */
 function endOf(batches: Buffer, offset: number): number {
-  for (let at = 0; at < batches.length; ) {
+  for (let at = 0; at < batches.length;) {
     const next = batchHeader.lastOffset(batches, at) + 1;
     at += batchHeader.sizeBytes(batches, at);
     if (next === offset) return at;

@@ -31,8 +31,7 @@ interface Position extends Process {
 }
 
 type Verdict =
-  | { readonly kind: 'unknown' | 'current' | 'duplicate' }
-  | { readonly kind: 'old'; readonly rollbacks: number };
+  { readonly kind: 'unknown' | 'current' | 'duplicate' } | { readonly kind: 'old'; readonly rollbacks: number };
 
 export interface FolderCheckOptions {
   readonly node: NodeState;

@@ -23,7 +23,7 @@ async function* storedBatches(
   from = log.logStartOffset,
 ): AsyncIterable<{ readonly offset: Offset; readonly buffers: readonly Buffer[] }> {
   const endOffset = log.logEndOffset;
-  for (let offset = from; offset < endOffset; ) {
+  for (let offset = from; offset < endOffset;) {
     const read = await log.read({ offset, endOffset, bytesMax: READ_BYTES, atLeastOneBatch: true });
     try {
       yield { offset, buffers: read.buffers };
@@ -36,7 +36,7 @@ async function* storedBatches(
 
 /** As `storedBatches`, but passes over damaged batches. */
 export async function* intactBatches(log: PartitionLog): AsyncIterable<Buffer> {
-  for (let from = log.logStartOffset; ; ) {
+  for (let from = log.logStartOffset; ;) {
     try {
       for await (const { buffers } of storedBatches(log, from)) yield* buffers;
       return;

@@ -52,7 +52,7 @@ export class OpeningPace {
     const perStep = Math.ceil(STEP_MS / Math.min(MS_PER_REPLICA, SPREAD_MS_MAX / items.length));
     const failures: unknown[] = [];
     const parts: Promise<unknown>[] = [];
-    for (let from = 0; from < items.length; ) {
+    for (let from = 0; from < items.length;) {
       await parts.at(-PARTS_AT_ONCE);
       const due = isSpread ? perStep * (await this.#stepsDue(startMs, Math.floor(from / perStep))) : items.length;
       const to = from + (await this.#take(Math.min(due, items.length) - from));

@@ -34,7 +34,7 @@ export async function isDeleted(store: ObjectStore, id: LogId): Promise<boolean>
 /** The names between `prefix` and the next `/`. Makes one request for each, instead of listing all their objects. */
 async function foldersIn(store: ObjectStore, prefix: string): Promise<readonly string[]> {
   const folders: string[] = [];
-  for (let after = ''; ; ) {
+  for (let after = ''; ;) {
     const key = await firstKey(store, prefix, after);
     if (key === undefined) return folders;
     const end = key.indexOf('/', prefix.length);

@@ -58,7 +58,7 @@ export class PartitionComparison {
   async run(): Promise<Difference | undefined> {
     const { from, to, signal, onProgress } = this.#task;
     const { source, copy } = this.#cursors;
-    for (let offset = from; offset < to; ) {
+    for (let offset = from; offset < to;) {
       signal?.throwIfAborted();
       const [theirs, ours] = await Promise.all([source.batch(offset, to), copy.batch(offset, to)]);
       const start = Math.min(to, Math.max(source.logStartOffset, copy.logStartOffset));
@@ -90,7 +90,7 @@ export class PartitionComparison {
       return undefined;
     }
     const [atSource, inCopy] = [recordsOf(theirs, from, to), recordsOf(ours, from, to)];
-    for (let [s, c] = [0, 0]; s < atSource.length || c < inCopy.length; ) {
+    for (let [s, c] = [0, 0]; s < atSource.length || c < inCopy.length;) {
       const offset = Math.min(atSource[s]?.offset ?? to, inCopy[c]?.offset ?? to);
       const source = atSource[s]?.offset === offset ? atSource[s++] : undefined;
       const copy = inCopy[c]?.offset === offset ? inCopy[c++] : undefined;
@@ -135,7 +135,7 @@ export class PartitionComparison {
     for (const side of ['source', 'copy'] as const) {
       const end = this.#unmatched.size === 0 ? 0 : await this.#offsetAt(side, LATEST);
       const cursor = this.#cursor(side, to);
-      for (let offset = to; offset < end && this.#unmatched.size > 0; ) {
+      for (let offset = to; offset < end && this.#unmatched.size > 0;) {
         signal?.throwIfAborted();
         const batch = await cursor.batch(offset, end);
         for (const record of recordsOf(batch, offset, end)) this.#replace(record);

@@ -34,7 +34,7 @@ export function* readBatches(
   const tracker = new TransactionTracker(EMPTY_LEDGER);
   tracker.expect(aborted);
   let next = endOffset;
-  for (let at = 0; records.length - at >= COMMON_HEADER_BYTES; ) {
+  for (let at = 0; records.length - at >= COMMON_HEADER_BYTES;) {
     const sizeBytes = batchHeader.sizeBytes(records, at);
     const baseOffset = batchHeader.baseOffset(records, at);
     const magic = batchHeader.magic(records, at);

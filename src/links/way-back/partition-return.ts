@@ -197,7 +197,7 @@ export async function* recordsBetween(
   to: number,
 ): AsyncGenerator<KafkaRecord, undefined> {
   const cursor = new BatchCursor(clients[side], { topic, topicId: topicIds[side], partition, offset: from });
-  for (let offset = from; offset < to; ) {
+  for (let offset = from; offset < to;) {
     signal?.throwIfAborted();
     const batch = await cursor.batch(offset, to);
     if (batch === undefined) return;

@@ -66,7 +66,7 @@ export async function copyCheckpoint(disk: Disk, from: number, endAt: number, si
 
 async function copyBytes(source: DiskFile, target: DiskFile, from: number, to: number): Promise<void> {
   const buffer = Buffer.allocUnsafeSlow(Math.min(COPY_BYTES, to - from));
-  for (let at = from; at < to; ) {
+  for (let at = from; at < to;) {
     const count = await source.read(buffer, 0, Math.min(buffer.length, to - at), at);
     if (count === 0) throw new Error(`the checkpoint ends at ${at} instead of ${to}`);
     await target.write(buffer, 0, count, at);

@@ -150,7 +150,7 @@ class RecordFiles {
     this.#logs.clear();
     let end: FoundEnd | undefined;
     let isUnderstood = true;
-    for (let at = start; at < limit; ) {
+    for (let at = start; at < limit;) {
       const record = await this.#recordAt(at);
       const isBrokenEnd = record?.head.type === RecordType.End && record.payload === undefined;
       // An end record is written when everything before it is on disk: a later one proves that this is damage.

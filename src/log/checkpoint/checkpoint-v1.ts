@@ -25,7 +25,7 @@ export async function readVersion1(file: FileWindow, keeps: ProducerFilter): Pro
   const damaged: DamagedLog[] = [];
   let head: CheckpointHead | undefined;
   let line = new LogLine(keeps);
-  for (let at = 0; ; ) {
+  for (let at = 0; ;) {
     const piece = await file.from(at);
     if (piece.length === 0) break;
     const end = piece.indexOf(10);

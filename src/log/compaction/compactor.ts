@@ -77,7 +77,7 @@ export class Compactor {
 
   /** Compacts the logs that need it, the dirtiest first, until none needs it or makes progress. */
   async compactAll(baselines: ReadonlyMap<UnifiedLog, CleanupBaseline>, ignoresRatio = false): Promise<void> {
-    for (let due = await this.#dueOf(baselines.keys(), ignoresRatio); due.length > 0; ) {
+    for (let due = await this.#dueOf(baselines.keys(), ignoresRatio); due.length > 0;) {
       // A pass can end before the end of a log.
       const again: UnifiedLog[] = [];
       const count = this.#options.limits.compactionLogsPerCheckpoint;

@@ -87,7 +87,7 @@ export class RebuiltBatch {
   }
 
   async #writeRest(bytes: Buffer, from: number, to: number): Promise<void> {
-    for (let at = from; at < to; ) {
+    for (let at = from; at < to;) {
       await this.#compressor.add(this.#piece.subarray(0, this.#filled));
       this.#piece = Buffer.allocUnsafeSlow(PIECE_BYTES);
       this.#filled = bytes.copy(this.#piece, 0, at, to);

@@ -67,7 +67,7 @@ export async function passThrough(
 ): Promise<void> {
   let buffer = Buffer.allocUnsafeSlow(Math.max(1, Math.min(READ_BYTES_MAX, segment.sizeBytes)));
   let expected = expectedAt(segment, 0);
-  for (let position = 0; position < segment.sizeBytes; ) {
+  for (let position = 0; position < segment.sizeBytes;) {
     const wanted = Math.min(buffer.length, segment.sizeBytes - position);
     const count = await files.use(segment.path, {}, (file) =>
       readSegment(file, segment, { buffer, at: 0 }, position, wanted),

@@ -28,7 +28,7 @@ interface Place {
 export async function surveySegment(files: FileCache, segment: Segment): Promise<readonly DamagedRange[]> {
   const survey = new Survey(new Remains(files, segment), segment);
   const ranges: DamagedRange[] = [];
-  for (let bad = await survey.firstBad({ position: 0, offset: segment.baseOffset }); bad !== undefined; ) {
+  for (let bad = await survey.firstBad({ position: 0, offset: segment.baseOffset }); bad !== undefined;) {
     const { from } = bad;
     const to = await survey.firstGood({ position: bad.position, offset: from.offset });
     ranges.push({ fromPosition: from.position, toPosition: to.position, fromOffset: from.offset, toOffset: to.offset });

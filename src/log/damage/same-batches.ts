@@ -77,7 +77,7 @@ async function isSame(
 
 /** Whether the source may have the same batch again before `toOffset`. Compaction has kept only the later one then. */
 async function mayBeRepeated(batch: Buffer, toOffset: number, source: BatchSource): Promise<boolean> {
-  for (let fromOffset = batchHeader.lastOffset(batch, 0) + 1; fromOffset < toOffset; ) {
+  for (let fromOffset = batchHeader.lastOffset(batch, 0) + 1; fromOffset < toOffset;) {
     const bytes = await source({ fromOffset, toOffset });
     if (bytes === undefined) return true;
     const before = fromOffset;

@@ -170,7 +170,7 @@ export class SegmentRepairs implements LogDamage {
   async *#patched(segment: Segment, ranges: readonly DamagedRange[], patch: Patch): AsyncIterable<Buffer> {
     const remains = new Remains(this.#context.files, segment);
     for (const [at, { from, to }] of intactParts(segment, ranges).entries()) {
-      for (let position = from; position < to; ) {
+      for (let position = from; position < to;) {
         const bytes = (await remains.from(position, 1)).subarray(0, to - position);
         position += bytes.length;
         yield bytes;
@@ -252,8 +252,8 @@ function intactParts({ sizeBytes }: Segment, ranges: readonly DamagedRange[]): r
 function around(all: readonly Segment[], segment: Segment): readonly Segment[] {
   let first = all.indexOf(segment);
   let last = first;
-  for (let bytes = 0; first > 0 && bytes < NEIGHBOUR_BYTES; ) bytes += all[--first]!.sizeBytes;
-  for (let bytes = 0; last < all.length - 1 && bytes < NEIGHBOUR_BYTES; ) bytes += all[++last]!.sizeBytes;
+  for (let bytes = 0; first > 0 && bytes < NEIGHBOUR_BYTES;) bytes += all[--first]!.sizeBytes;
+  for (let bytes = 0; last < all.length - 1 && bytes < NEIGHBOUR_BYTES;) bytes += all[++last]!.sizeBytes;
   return all.slice(first, last + 1);
 }
 

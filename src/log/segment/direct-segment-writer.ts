@@ -168,7 +168,7 @@ export class DirectSegmentWriter {
     for (const run of runs) {
       const blocksFrom = Math.ceil(run.from / blockBytes) * blockBytes;
       if (run.from < blocksFrom) writes.push(this.#fillBlock(run, blocksFrom, dataSync));
-      for (let from = blocksFrom; from < run.to && hasRoom; ) {
+      for (let from = blocksFrom; from < run.to && hasRoom;) {
         if (filled === scratch.length) await finish();
         const to = Math.min(run.to, from + scratch.length - filled);
         copyRange(run, from, to, scratch, filled);

@@ -68,7 +68,7 @@ export class IndexReader {
     const { index } = segment;
     let found: IndexRow | undefined;
     let nextPosition = segment.sizeBytes;
-    for (let low = 0, high = index.rowCount; low < high; ) {
+    for (let low = 0, high = index.rowCount; low < high;) {
       const middle = (low + high) >>> 1;
       const row = middle < index.storedRows ? await this.#storedRow(segment, index, middle) : index.pendingRow(middle);
       if (row === undefined || row.position >= segment.sizeBytes) return undefined;

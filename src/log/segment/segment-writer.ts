@@ -387,7 +387,7 @@ export class SegmentWriter {
       for (const entry of entries) {
         if (entry.kind !== EntryKind.Data) continue;
         const entryEnd = Math.min(entryAt + entry.sizeBytes, to);
-        for (let at = Math.max(entryAt, from); at < entryEnd; ) {
+        for (let at = Math.max(entryAt, from); at < entryEnd;) {
           const count = entry.data.copy(piece, filled, at - entryAt, entryEnd - entryAt);
           filled += count;
           at += count;

@@ -92,7 +92,7 @@ async function syncAll(
   sync: (path: string) => Promise<void>,
   atOnce: () => number,
 ): Promise<void> {
-  for (let at = 0; at < paths.length; ) {
+  for (let at = 0; at < paths.length;) {
     const count = atOnce();
     const work = async (): Promise<void> => {
       while (at < paths.length && atOnce() <= count) await sync(paths[at++]!);

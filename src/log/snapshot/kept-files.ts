@@ -51,7 +51,7 @@ export class KeptFiles {
   /** The kept batches that begin in [from, to), a few at a time, as far as the files have them. */
   async *batches(from: Offset, to: Offset): AsyncIterable<Buffer> {
     const unread = new Set(this.#files.filter(({ baseOffset }) => baseOffset < to));
-    for (let next = from; next < to && unread.size > 0; ) {
+    for (let next = from; next < to && unread.size > 0;) {
       const candidates = [...unread];
       // Compaction may have removed the records before the first file.
       const file = candidates.findLast(({ baseOffset }) => baseOffset <= next) ?? candidates[0]!;
@@ -102,7 +102,7 @@ async function sizeOf(disk: Disk, path: string): Promise<number> {
 /** Reads a file in pieces of whole batches, up to the first that is incomplete or cannot be read. */
 async function* wholeBatches(disk: Disk, { path, sizeBytes }: KeptFile): AsyncIterable<Buffer> {
   let wanted = READ_BYTES_MAX;
-  for (let position = 0; position + batchHeader.HEADER_BYTES <= sizeBytes; ) {
+  for (let position = 0; position + batchHeader.HEADER_BYTES <= sizeBytes;) {
     const bytes = await readAt(disk, path, position, Math.min(wanted, sizeBytes - position));
     if (bytes === undefined) return;
     let end = 0;

@@ -167,7 +167,7 @@ export class PackedRanges implements AbortedRanges {
     if (!(before instanceof PackedRanges) || before.#source !== this.#source) return this;
     const added = this.#pushedCount - before.#pushedCount;
     let first = this.#blocks.length;
-    for (let count = this.#newest.length; first > 0 && count < added; ) count += this.#blocks[--first]!.count;
+    for (let count = this.#newest.length; first > 0 && count < added;) count += this.#blocks[--first]!.count;
     const last = [...this.#blocks.slice(first).flatMap((block) => [...rangesIn(block)]), ...this.#newest];
     return last.slice(Math.max(0, last.length - added));
   }

@@ -38,7 +38,7 @@ async function copyFile(from: Disk, to: Disk, path: string, buffer: Buffer): Pro
   const source = await from.open(path, {});
   try {
     await writeFile(to, path, true, async (target) => {
-      for (let at = 0; ; ) {
+      for (let at = 0; ;) {
         const count = await source.read(buffer, 0, buffer.length, at);
         if (count === 0) break;
         await target.write(buffer, 0, count, at);

@@ -135,7 +135,7 @@ class Replay {
     // A commit that has failed can be whole. If the one with its number did not fit there, it begins a younger file.
     const younger = this.#found.filter(({ generation }) => generation > found.generation);
     const replaced = new Set(younger.map(({ sequence }) => sequence));
-    for (let at = 0; at === 0 || !replaced.has(this.#sequence); ) {
+    for (let at = 0; at === 0 || !replaced.has(this.#sequence);) {
       const header = this.#headerAt(found, content, at);
       if (header === undefined || header.generation !== found.generation || header.sequence !== this.#sequence) break;
       const isWhole = this.#isWhole(content, at, header);

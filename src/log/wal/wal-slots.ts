@@ -347,7 +347,7 @@ export class WalSlots {
 
   async #fill(file: DiskFile, sizeBytes: number): Promise<void> {
     this.#zeros ??= this.#options.disk.allocate(URGENT_FILL_BYTES).fill(0);
-    for (let at = 0; at < sizeBytes; ) {
+    for (let at = 0; at < sizeBytes;) {
       if (this.#closed) throw new Error('the log was closed while a slot was made');
       if (at > this.#fillLimit) {
         await this.#waitForFill();

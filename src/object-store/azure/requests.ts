@@ -96,7 +96,7 @@ async function copy(from: string, to: string, send: Send): Promise<void> {
   const sizeBytes = await send('GetBlobProperties', { key: from });
   const uploadId = randomUUID();
   const ids: string[] = [];
-  for (let at = 0; at < sizeBytes; ) {
+  for (let at = 0; at < sizeBytes;) {
     const range = { from: at, to: Math.min(sizeBytes, at + COPY_BLOCK_BYTES) };
     const bytes = await send('GetBlob', { key: from, range });
     const id = blockId(uploadId, ids.length);

@@ -72,7 +72,7 @@ export class BucketStore implements ObjectStore {
 
   async *list(prefix: string, after = ''): AsyncIterable<StoredObject> {
     const asked = { prefix: this.#prefix + prefix, after: after === '' ? undefined : this.#prefix + after };
-    for (let from: string | undefined; ; ) {
+    for (let from: string | undefined; ;) {
       const page = await this.#ask('ListObjectsV2', { ...asked, from });
       for (const object of page.objects) {
         const key = object.key.slice(this.#prefix.length);

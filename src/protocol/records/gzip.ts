@@ -14,7 +14,7 @@ export function decodeGzip(input: Buffer, output: CodecOutput): Decoding {
 /** Searches the bytes, because Node passes from one member to the next without telling. */
 function hasManyEmptyMembers(input: Buffer): boolean {
   if (input.length < EMPTY_STREAMS_MAX * MEMBER_BYTES_MIN) return false;
-  for (let count = 0, at = TRAILER_BYTES; count <= EMPTY_STREAMS_MAX; ) {
+  for (let count = 0, at = TRAILER_BYTES; count <= EMPTY_STREAMS_MAX;) {
     at = input.indexOf(MAGIC, at + 1);
     if (at === -1) return false;
     if (input.readBigInt64LE(at - TRAILER_BYTES) === 0n) count++;

@@ -158,7 +158,7 @@ function decodeSequences(
   let size = start;
   let matchAt = -1;
   let matchEnd = -1;
-  for (let at = 0; at < end; ) {
+  for (let at = 0; at < end;) {
     const token = input.getUint8(at++);
     let literals = token >> 4;
     if (literals === 15) {

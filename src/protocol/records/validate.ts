@@ -44,7 +44,7 @@ export function validateBatch(buffer: Buffer, at: number, end: number): number {
  * one.
  */
 export function* iterateBatches(buffer: Buffer, from = 0, end: number = buffer.length): Generator<number, void> {
-  for (let at = from; at < end; ) {
+  for (let at = from; at < end;) {
     const sizeBytes = batchSizeBytes(buffer, at, end);
     yield at;
     at += sizeBytes;

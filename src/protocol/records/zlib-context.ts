@@ -89,7 +89,7 @@ export class ZlibContext {
         output.append(zlib[`${this.#mode}Sync`](input, { maxOutputLength: Math.max(1, output.room) }));
         yield 0;
       }
-      for (let at = 0, hasMore = this.#handle !== undefined; hasMore; ) {
+      for (let at = 0, hasMore = this.#handle !== undefined; hasMore;) {
         const room = Math.max(1, Math.min(PIECE_BYTES, Math.floor(output.room) + 1)) || 1;
         const fullSize = output.size + room;
         at = this.#write(MODES[this.#mode].last, input, at, output, room);

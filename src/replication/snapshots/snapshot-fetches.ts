@@ -248,7 +248,7 @@ export class SnapshotFetches {
       return asked;
     };
     let next = from < sizeBytes ? ask(from) : undefined;
-    for (let position = from; position < sizeBytes; ) {
+    for (let position = from; position < sizeBytes;) {
       const bytes: Buffer = await next!;
       if (fetch.isCancelled) return;
       const end = position + bytes.length;

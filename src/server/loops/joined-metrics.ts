@@ -10,7 +10,7 @@ export function labelledMetrics(text: string, loop: number): string {
 /** Splits a metrics page by metric name. Each part includes its HELP and TYPE lines. */
 function byName(page: string): Map<string, string> {
   const found = new Map<string, string>();
-  for (let at = page.indexOf(HEAD); at >= 0; ) {
+  for (let at = page.indexOf(HEAD); at >= 0;) {
     const next = page.indexOf(`\n${HEAD}`, at);
     const end = next < 0 ? page.length : next + 1;
     const nameEnd = page.indexOf(' ', at + HEAD.length);

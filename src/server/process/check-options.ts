@@ -58,7 +58,7 @@ export const SERVER_OPTIONS: readonly (keyof ChronikOptions)[] = [
 export function checkOptions(options: Pick<ChronikOptions, 'topics'>, known: readonly (keyof typeof RULES)[]): void {
   if (process.versions['bun'] !== undefined) {
     const advice = 'Run this program with node, or start `npx chronik-server test` as a process of its own.';
-    throw new ConfigError(`Chronik needs Node.js 24 or newer, but this is Bun. ${advice}`);
+    throw new ConfigError(`Chronik needs Node.js 26 or newer, but this is Bun. ${advice}`);
   }
   checkObject(options, known, 'options');
   for (const [index, topic] of (options.topics ?? []).entries()) {

@@ -17,7 +17,7 @@ export async function advanceTime(nodes: TestNodes, client: KafkaClient, clock: 
   await waitUntil('the cluster to be ready for a jump in time', look);
   clock.advance(ms);
   // Later records must have later timestamps, or they would count as aged by the jump.
-  for (const jumpMs = Date.now(); Date.now() === jumpMs; ) await sleep(1);
+  for (const jumpMs = Date.now(); Date.now() === jumpMs;) await sleep(1);
 
   // Open transactions keep offsets and producers from expiring.
   await Promise.all(nodes.servers.map(({ parts }) => parts.coordinators.transactions.runtime.runPeriodicTasks()));

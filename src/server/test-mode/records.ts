@@ -57,7 +57,7 @@ export async function readRecords(
     for (const { partition } of partitions) {
       const state = read.get(partition) ?? { offset: 0, records: [] };
       read.set(partition, state);
-      for (let end = Number.POSITIVE_INFINITY; state.offset < end; ) {
+      for (let end = Number.POSITIVE_INFINITY; state.offset < end;) {
         const fetched = await fetcher.read({ topic, partition, offset: state.offset }, FETCH);
         for (const record of eachRecord(visibleRecords(fetched))) {
           if (++total > RECORDS_MAX)

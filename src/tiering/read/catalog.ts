@@ -33,7 +33,7 @@ export class Catalog {
    * loaded first, see `load`.
    */
   find(offset: Offset): ChunkPlace | 'end' | undefined {
-    for (let from = offset; from < this.endOffset; ) {
+    for (let from = offset; from < this.endOffset;) {
       const manifest = this.#indexes.manifest(this.#manifestKey);
       if (manifest === undefined || manifest.endOffset <= from) return undefined;
       const segment = manifest.segments[segmentAt(manifest.segments, from)];

@@ -164,7 +164,7 @@ export class RemoteLog implements RemoteSegments {
     });
     metrics.waiting++;
     try {
-      for (let from = missing; ; ) {
+      for (let from = missing; ;) {
         const failure = this.#failureAt(offset);
         if (failure !== undefined) throw failure;
         await Promise.race([this.#load(offset, from), patience.promise]);

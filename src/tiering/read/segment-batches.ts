@@ -30,7 +30,7 @@ export async function* segmentBatches(
   };
   let rest: Buffer = Buffer.alloc(0);
   let position = 0;
-  for (let next = readFrom(0); next !== undefined; ) {
+  for (let next = readFrom(0); next !== undefined;) {
     const piece = await next;
     const readTo = position + rest.length + piece.length;
     if (piece.length === 0) throw error(readTo, `ends here instead of at ${recordsBytes + indexBytes}`);

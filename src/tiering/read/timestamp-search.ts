@@ -104,7 +104,7 @@ async function searchChunks(
   visit: (batch: Buffer) => Promise<TimestampOffset | undefined>,
 ): Promise<TimestampOffset | undefined> {
   const end = Math.min(to, chunks.segment.nextOffset);
-  for (let offset = from; offset < end; ) {
+  for (let offset = from; offset < end;) {
     const { chunk } = chunks.at(offset, objects.manifest.epochs);
     const found = await objects.use(chunk, async (batches) => {
       for (let at = 0; at < batches.length; at += batchHeader.sizeBytes(batches, at)) {

@@ -31,7 +31,7 @@ export class BatchWalk {
 
   /** Throws LogError if a batch is damaged. */
   add(piece: Buffer): void {
-    for (let at = 0; at < piece.length; ) {
+    for (let at = 0; at < piece.length;) {
       at += this.#headerBytes < HEADER_BYTES ? this.#addHeader(piece, at) : this.#skipRecords(piece, at);
       if (this.#headerBytes === HEADER_BYTES && this.#restBytes === 0) this.#headerBytes = 0;
     }

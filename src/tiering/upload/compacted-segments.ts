@@ -159,7 +159,7 @@ export class CompactedSegments {
   async #storedOf(copy: SegmentToUpload): Promise<readonly RemoteSegment[]> {
     const found: RemoteSegment[] = [];
     let sizeBytes = 0;
-    for (let end = copy.baseOffset; end < copy.nextOffset; ) {
+    for (let end = copy.baseOffset; end < copy.nextOffset;) {
       // After a gap, the next object begins with the next batch.
       const rest = found.length === 0 ? copy : await copy.from(end);
       const next = this.#stored.get(Math.max(end, rest.baseOffset)) ?? this.#stored.get(end);

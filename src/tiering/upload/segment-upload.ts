@@ -63,7 +63,7 @@ async function* piecesOf(
   { lane }: UploadServices,
   signal: AbortSignal,
 ): AsyncIterable<Buffer> {
-  for (let position = 0; position < copy.sizeBytes; ) {
+  for (let position = 0; position < copy.sizeBytes;) {
     const chunk = await copy.read(position);
     try {
       // The store frees a piece that is a whole buffer. The log lends only parts of its buffers.

@@ -29,7 +29,7 @@ export async function extendLedger(
   // Records may have been deleted, or have expired, before they were uploaded. They may be damaged.
   const first = Math.max(from, log.logStartOffset, startOffset);
   if (first > from) tracker.skip(from, first);
-  for (let offset = first; offset < to; ) {
+  for (let offset = first; offset < to;) {
     const batches = await read(offset, to);
     if (batches.length === 0) break;
     offset = batchHeader.lastOffset(batches, [...iterateBatches(batches)].at(-1)!) + 1;

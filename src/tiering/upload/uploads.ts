@@ -64,7 +64,7 @@ export class Uploads {
   async countRecords(copy: UploadedRecords): Promise<number> {
     const { topic, partition } = this.#partition;
     const walk = new BatchWalk(new SegmentIndexBuilder(), `${topic}-${partition}`);
-    for (let position = 0; position < copy.sizeBytes; ) {
+    for (let position = 0; position < copy.sizeBytes;) {
       this.#signal.throwIfAborted();
       const chunk = await copy.read(position);
       try {

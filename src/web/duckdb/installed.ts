@@ -6,7 +6,7 @@ import { join } from 'node:path';
 export const DUCKDB_PACKAGE = '@duckdb/node-api';
 
 /** The version of the lock file and the image. */
-const RECOMMENDED = '2.0.0-r.1';
+const RECOMMENDED = '2.0.1-r.2';
 
 /**
  * The lowest patch of each supported release. Others are refused: queries are checked and narrowed by their syntax

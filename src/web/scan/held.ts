@@ -17,7 +17,7 @@ export async function findHeld(
   const leader = new LeaderReader(network, { ...partition, readUncommitted: true });
   const open = new Map<number, [number, number][]>();
   const aborted: OffsetSpan[][] = [];
-  for (let offset = from; offset < to; ) {
+  for (let offset = from; offset < to;) {
     const { bytes, nextOffset } = await leader.read(offset, READ_BYTES);
     if (nextOffset <= offset) throw new KafkaError(ErrorCode.OFFSET_NOT_AVAILABLE, 'its leader is new');
     offset = nextOffset;

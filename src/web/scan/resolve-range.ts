@@ -24,11 +24,7 @@ const PARTITIONS_AT_ONCE = 8;
  * offsets before the end.
  */
 export type RangePoint =
-  | 'earliest'
-  | 'latest'
-  | { readonly offset: number }
-  | { readonly timestampMs: number }
-  | { readonly newest: number };
+  'earliest' | 'latest' | { readonly offset: number } | { readonly timestampMs: number } | { readonly newest: number };
 
 export interface RangeOptions {
   /** Default: earliest. */

@@ -28,7 +28,7 @@ test('a restored topic is complete on each of its replicas, also if nodes stop m
     const contents = async (topic: string, partition: number): Promise<string[]> => {
       const log = await logOf(topic, partition);
       const batches: string[] = [];
-      for (let offset = 0; ; ) {
+      for (let offset = 0; ;) {
         const { bytes, lastStableOffset } = await log.fetch(offset, 1 << 26);
         for (const at of iterateBatches(bytes)) {
           batches.push(`${batchHeader.baseOffset(bytes, at)} ${batchHeader.sizeBytes(bytes, at)}`);

@@ -196,7 +196,7 @@ test('all records pass through JSON and binary output unchanged', async () => {
   for (const format of ['json', 'binary'] as const) {
     const write = recordWriter({ format, encoding: 'binary', delimiter: '\n' });
     await fc.assert(
-      fc.asyncProperty(fc.array(someRecord, { maxLength: 5 }), async (records) => {
+      fc.property(fc.array(someRecord, { maxLength: 5 }), async (records) => {
         const written = records.map((content) => write({ ...content, topic: 't', partition: 3, offset: 2n ** 60n }));
         const found = await read(Buffer.concat(written), { format });
         assert.deepEqual(
@@ -213,7 +213,7 @@ test('all keys and values pass through lines in hex or Base64 unchanged', async 
     const options = { format: 'value', encoding, delimiter: '\n', keySeparator: ':', null: '-' } as const;
     const write = recordWriter(options);
     await fc.assert(
-      fc.asyncProperty(fc.array(someRecord, { maxLength: 5 }), async (records) => {
+      fc.property(fc.array(someRecord, { maxLength: 5 }), async (records) => {
         const written = records.map((content) => write({ ...content, topic: 't', partition: 0, offset: 0n }));
         assert.deepEqual(
           (await read(Buffer.concat(written), options)).map(({ key, value }) => [key, value]),

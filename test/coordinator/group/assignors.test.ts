@@ -106,8 +106,8 @@ function moved(before: ReadonlyMap<string, PartitionsByTopic>, after: ReadonlyMa
 }
 
 describe('The uniform assignor', () => {
-  it('the uniform assignor gives each partition to one subscriber, as evenly as subscriptions allow', () => {
-    fc.assert(
+  it('the uniform assignor gives each partition to one subscriber, as evenly as subscriptions allow', async () => {
+    await fc.assert(
       fc.property(scenarios, (scenario) => {
         const assignment = uniform(inputOf(scenario));
         checkComplete(scenario, assignment);
@@ -117,8 +117,8 @@ describe('The uniform assignor', () => {
     );
   });
 
-  it('the uniform assignor stays even when members and topics change, and moves nothing otherwise', () => {
-    fc.assert(
+  it('the uniform assignor stays even when members and topics change, and moves nothing otherwise', async () => {
+    await fc.assert(
       fc.property(scenarios, scenarios, (before, after) => {
         const first = uniform(inputOf(before));
         assert.deepEqual(uniform(inputOf(before, first)), first);
@@ -161,8 +161,8 @@ describe('The uniform assignor', () => {
 });
 
 describe('The range assignor', () => {
-  it('the range assignor gives each subscriber one range of partitions per topic', () => {
-    fc.assert(
+  it('the range assignor gives each subscriber one range of partitions per topic', async () => {
+    await fc.assert(
       fc.property(scenarios, (scenario) => {
         const assignment = range(inputOf(scenario));
         checkComplete(scenario, assignment);

@@ -184,8 +184,8 @@ function facts(state: GroupCore): unknown {
 }
 
 describe('Random consumer groups', () => {
-  it('random consumer groups have one owner per partition, ascending epochs, and the same state after replay', () => {
-    fc.assert(
+  it('random consumer groups have one owner per partition, ascending epochs, and the same state after replay', async () => {
+    await fc.assert(
       fc.property(fc.array(consumerActions, { minLength: 10, maxLength: 80 }), (actions) => {
         const harness = new CoreHarness();
         for (const name of ['t', 'u', 'v']) harness.topic(name, 3);
@@ -314,8 +314,8 @@ class SteppingMember {
 }
 
 describe('Random classic groups', () => {
-  it('random classic groups get the assignments of one leader per generation, and keep the last ones after replay', () => {
-    fc.assert(
+  it('random classic groups get the assignments of one leader per generation, and keep the last ones after replay', async () => {
+    await fc.assert(
       fc.property(fc.array(classicActions, { minLength: 10, maxLength: 100 }), (actions) => {
         const harness = new CoreHarness();
         const seen = new Map<string, string>();

@@ -169,8 +169,8 @@ function facts(core: GroupCore): unknown {
 }
 
 describe('Random streams groups', () => {
-  it('random streams groups have each task active once, ascending epochs, and the same state after replay', () => {
-    fc.assert(
+  it('random streams groups have each task active once, ascending epochs, and the same state after replay', async () => {
+    await fc.assert(
       fc.property(fc.array(actions, { minLength: 10, maxLength: 80 }), (list) => {
         const harness = new CoreHarness();
         harness.topic('in', 3);

@@ -170,8 +170,8 @@ const records: fc.Arbitrary<GroupRecord> = fc.oneof(
 );
 
 describe('Records of __consumer_offsets', () => {
-  it('records are decoded as they were encoded', () => {
-    fc.assert(
+  it('records are decoded as they were encoded', async () => {
+    await fc.assert(
       fc.property(records, (record) => {
         const { key, value } = encodeRecord(record);
         assert.deepEqual(decodeRecord(key, value), record);

@@ -76,12 +76,12 @@ function assertValid(shape: Shape, result: Result): void {
 }
 
 describe('Streams assignor', () => {
-  it('random groups get each task once, balanced, with copies on other processes', () => {
-    fc.assert(fc.property(shapes, (shape) => assertValid(shape, assignTasks(inputOf(shape)))));
+  it('random groups get each task once, balanced, with copies on other processes', async () => {
+    await fc.assert(fc.property(shapes, (shape) => assertValid(shape, assignTasks(inputOf(shape)))));
   });
 
-  it('an assignment does not change without a reason', () => {
-    fc.assert(
+  it('an assignment does not change without a reason', async () => {
+    await fc.assert(
       fc.property(shapes, (shape) => {
         const first = assignTasks(inputOf(shape));
         const second = assignTasks(inputOf(shape, first));
@@ -90,8 +90,8 @@ describe('Streams assignor', () => {
     );
   });
 
-  it('a member that joins or leaves moves no more active tasks than the balance needs', () => {
-    fc.assert(
+  it('a member that joins or leaves moves no more active tasks than the balance needs', async () => {
+    await fc.assert(
       fc.property(shapes, shapes, (shape, { processes }) => {
         // The state of tasks does not matter here: tasks with and without state are balanced separately.
         const uniform = { ...shape, subtopologies: shape.subtopologies.map((each) => ({ ...each, isStateful: true })) };
@@ -125,8 +125,8 @@ describe('Streams assignor', () => {
     assert.deepEqual(listOf(assignTasks({ ...input, members }).get('m2')!.active), ['0_0']);
   });
 
-  it('copies are in another zone if there is one', () => {
-    fc.assert(
+  it('copies are in another zone if there is one', async () => {
+    await fc.assert(
       fc.property(shapes, (shape) => {
         const uneven = { ...shape, processes: ['a', 'b', 'c', ...shape.processes], standbyReplicas: 1 };
         const result = assignTasks(inputOf(uneven, new Map(), true));

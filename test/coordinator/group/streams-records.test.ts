@@ -103,8 +103,8 @@ const records: fc.Arbitrary<StreamsRecord> = fc.oneof(
 );
 
 describe('Records of streams groups', () => {
-  it('records of streams groups are decoded as they were encoded', () => {
-    fc.assert(
+  it('records of streams groups are decoded as they were encoded', async () => {
+    await fc.assert(
       fc.property(records, (written) => {
         const { key, value } = encodeRecord(written);
         assert.deepEqual(decodeRecord(key, value), written);

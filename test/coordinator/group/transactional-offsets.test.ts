@@ -333,8 +333,8 @@ function compacted(log: readonly LogEntry[]): readonly LogEntry[] {
 }
 
 describe('Random commits of offsets', () => {
-  it('plain and transactional commits give the state that the log defines, live, after replay and after compaction', () => {
-    fc.assert(
+  it('plain and transactional commits give the state that the log defines, live, after replay and after compaction', async () => {
+    await fc.assert(
       fc.property(fc.array(actions, { minLength: 5, maxLength: 60 }), (steps) => {
         const harness = new CoreHarness();
         for (const [at, action] of steps.entries()) {

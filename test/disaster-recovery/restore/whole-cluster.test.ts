@@ -37,7 +37,7 @@ function replica({ servers }: LostCluster, topic: string, partition: number): Pa
 /** All records that consumers can read, as offset, key and value. */
 async function recordsOf(partition: Partition): Promise<string[]> {
   const found: string[] = [];
-  for (let offset = partition.status.logStartOffset; offset < partition.status.highWatermark; ) {
+  for (let offset = partition.status.logStartOffset; offset < partition.status.highWatermark;) {
     const read = await partition.read(offset, 1 << 20, true, false);
     for (const buffer of read.buffers) {
       for (const at of iterateBatches(buffer)) {

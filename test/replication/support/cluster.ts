@@ -179,7 +179,7 @@ export class TestCluster {
   async values(node: number, id: LogId = ORDERS): Promise<string[]> {
     const partition = this.partition(node, id)!;
     const values: string[] = [];
-    for (let next = partition.status.logStartOffset; next < partition.status.highWatermark; ) {
+    for (let next = partition.status.logStartOffset; next < partition.status.highWatermark;) {
       let read: Awaited<ReturnType<Partition['read']>> | undefined;
       void Promise.resolve(partition.read(next, 1 << 20, true, false)).then((result) => {
         read = result;

@@ -18,9 +18,9 @@ test('samples of all event loops stand together, and tell theirs', () => {
   );
 });
 
-test('no sample is lost or stands apart, however the pages are cut', () => {
+test('no sample is lost or stands apart, however the pages are cut', async () => {
   const page = fc.uniqueArray(fc.constantFrom('a', 'ab', 'b', 'c_total', 'd'), { maxLength: 5 });
-  fc.assert(
+  await fc.assert(
     fc.property(page, page, fc.integer({ min: 1, max: 90 }), (names, others, pieceLength) => {
       const own = names.map((name) => family(name, '{x="# HELP a"} 1')).join('');
       const pieces = own.match(/.*\n/g) ?? [];

@@ -25,7 +25,7 @@ export class AssignedReader {
   /** Returns the values up to the end, which the tests write as `number.number`. */
   async read(): Promise<string[]> {
     const values: string[] = [];
-    for (let isAtEnd = false; !isAtEnd; ) isAtEnd = await this.#client.retry(() => this.#fetch(values));
+    for (let isAtEnd = false; !isAtEnd;) isAtEnd = await this.#client.retry(() => this.#fetch(values));
     return values;
   }
 

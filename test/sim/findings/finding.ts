@@ -32,7 +32,7 @@ const SEARCH = fileURLToPath(new URL('search.ts', import.meta.url));
 
 /** Returns the first seed of the range that fails with the defect and passes without it. */
 export async function findCatch(finding: Finding, first: number, last: number): Promise<Catch | undefined> {
-  for (let from = first; from <= last; ) {
+  for (let from = first; from <= last;) {
     const caught = await firstFailure(finding.layer, finding.edits, from, last);
     if (caught === undefined) return undefined;
     if ((await firstFailure(finding.layer, [], caught.seed, caught.seed)) === undefined) return caught;

@@ -38,7 +38,7 @@ export function describe(host: string, port: number, timeoutMs = 1000): Promise<
     socket.on('error', () => finish(undefined));
     socket.on('close', () => finish(undefined));
     socket.on('connect', () => socket.write(metadataRequest));
-    socket.on('data', (chunk) => {
+    socket.on('data', (chunk: Buffer) => {
       received.push(chunk);
       size += chunk.length;
       if (size < 4) return;

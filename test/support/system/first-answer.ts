@@ -26,7 +26,7 @@ function metadataAnswers(port: number): Promise<boolean> {
     socket.on('error', () => finish(false));
     socket.on('close', () => finish(false));
     socket.on('connect', () => socket.write(metadataRequest));
-    socket.on('data', (chunk) => {
+    socket.on('data', (chunk: Buffer) => {
       received.push(chunk);
       const answer = Buffer.concat(received);
       // Size, correlation id, broker count: clients can use a broker once it lists itself.

@@ -31,7 +31,7 @@ export class Wire {
     socket.setTimeout(TIMEOUT_MS, () => {
       if (this.#calls.length > 0) socket.destroy(new Error(`no answer to ${this.#calls[0]!.api.name}`));
     });
-    socket.on('data', (bytes) => this.#onData(bytes));
+    socket.on('data', (bytes: Buffer) => this.#onData(bytes));
     socket.on('error', (error) => this.#fail(error));
     socket.on('close', () => this.#fail(new Error('the broker closed the connection')));
   }

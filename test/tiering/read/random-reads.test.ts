@@ -22,7 +22,7 @@ async function readAll(
 ): Promise<Buffer[]> {
   const found: Buffer[] = [];
   const bytesMax = random.between(1, 400_000);
-  for (let next = offset; next < endOffset; ) {
+  for (let next = offset; next < endOffset;) {
     try {
       if (random.below(2) === 0) await segments.prepare(next, bytesMax);
       const read = await segments.read({ offset: next, endOffset, bytesMax, atLeastOneBatch: true }, endOffset);

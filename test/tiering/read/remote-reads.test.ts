@@ -48,7 +48,7 @@ async function readOnce(segments: RemoteSegments, offset: Offset, bytesMax = 1):
 }
 
 async function readUntil(segments: RemoteSegments, from: Offset, to: Offset, bytesMax = 100_000): Promise<void> {
-  for (let offset = from; offset < to; ) offset = await readOnce(segments, offset, bytesMax);
+  for (let offset = from; offset < to;) offset = await readOnce(segments, offset, bytesMax);
 }
 
 describe('reads from an object store', () => {
@@ -110,7 +110,7 @@ describe('reads from an object store', () => {
     await time.run(readOnce(segments, 0));
     await time.pass(1_000);
     assert.equal(virtual.requests - before, 3, 'a single read loads manifest, index and one chunk');
-    for (let offset = 2; offset < 100; ) {
+    for (let offset = 2; offset < 100;) {
       const read = await time.run(
         Promise.resolve(segments.read({ offset, endOffset: 400, bytesMax: 1, atLeastOneBatch: true }, 200)),
       );
@@ -336,7 +336,7 @@ describe('the cache for records of an object store', () => {
     };
     let largest = 0;
     const readers = Array.from({ length: 30 }, async (_, at) => {
-      for (let offset = at * 20; offset < at * 20 + 100; ) {
+      for (let offset = at * 20; offset < at * 20 + 100;) {
         offset = await readOnce(segments, offset, 50_000);
         largest = Math.max(largest, sizeBytes());
       }

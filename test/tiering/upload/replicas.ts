@@ -198,7 +198,7 @@ export class Replicas implements UploadedPartition {
     const log = this.logOf(node);
     const { logStartOffset: startOffset, lastStableOffset: endOffset } = log;
     const fetches: Fetched[] = [];
-    for (let offset = startOffset; offset < log.highWatermark; ) {
+    for (let offset = startOffset; offset < log.highWatermark;) {
       const read = await log.read({ offset, endOffset: log.highWatermark, bytesMax: 1 << 20, atLeastOneBatch: true });
       assert.ok(read.nextOffset > offset, `nothing at ${offset}`);
       const batches = batchesOf(Buffer.concat(read.buffers));

@@ -115,7 +115,7 @@ test('pages of large records end early and miss none, and a search refuses too m
   for (let count = 0; count < 80; count++) await sendBatch(web.services.kafka, { topic: 'wide', partition: 0 }, batch);
   for (const filter of ['', '&search=x']) {
     const pages: number[][] = [];
-    for (let cursor: string | null = ''; cursor !== null; ) {
+    for (let cursor: string | null = ''; cursor !== null;) {
       const place = cursor === '' ? '' : `&cursor=${encodeURIComponent(cursor)}`;
       const { body } = await web.request(`/_api/topics/wide/records?limit=1000&maxLength=1${filter}${place}`);
       pages.push(body.records.map(({ offset }: { offset: number }) => offset));

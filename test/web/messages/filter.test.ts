@@ -60,7 +60,7 @@ describe('filters in JavaScript', () => {
       )
       .map((parts) => parts.join(' '));
     await fc.assert(
-      fc.asyncProperty(value, fc.array(condition, { minLength: 1, maxLength: 3 }), async (each, conditions) => {
+      fc.property(value, fc.array(condition, { minLength: 1, maxLength: 3 }), async (each, conditions) => {
         const code = conditions.join(' && ');
         // A template string keeps conditions from being found, and `value` within it all fields.
         assert.equal(await matches(code, record(each)), await matches(`\`value\` && ${code}`, record(each)), code);

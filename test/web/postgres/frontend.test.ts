@@ -54,9 +54,9 @@ const damaged = (valid: readonly Buffer[]) =>
       return copy;
     });
 
-test('messages are the same however their bytes are divided', () => {
+test('messages are the same however their bytes are divided', async () => {
   const stream = fc.array(fc.constantFrom(...VALID), { minLength: 1 });
-  fc.assert(
+  await fc.assert(
     fc.property(stream, fc.array(fc.nat(200)), (messages, cuts) => {
       const bytes = Buffer.concat(messages);
       const ends = [...new Set([...cuts.filter((cut) => cut > 0 && cut < bytes.length), bytes.length])].sort(
@@ -70,11 +70,11 @@ test('messages are the same however their bytes are divided', () => {
   );
 });
 
-test('damaged and random messages are parsed or refused, and cause no other error', () => {
+test('damaged and random messages are parsed or refused, and cause no other error', async () => {
   const random = fc.uint8Array({ minLength: 1 }).map((bytes) => Buffer.from(bytes));
   const firsts = [STARTUP, first(80_877_103), first(80_877_102, Buffer.alloc(8))].map((bytes) => bytes.subarray(4));
   const refused = [0, 0, 0];
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(damaged(VALID), random), damaged(firsts), (bytes, opening) => {
       const outcomes = [
         refuses(() => messagesIn([bytes])),
@@ -97,12 +97,12 @@ test('a length beyond the limit is refused before the message has arrived', () =
     );
 });
 
-test('any bytes as a parameter of any type are bound or refused', () => {
+test('any bytes as a parameter of any type are bound or refused', async () => {
   const oids = [0, 16, 17, 20, 21, 25, 700, 701, 1001, 1016, 1082, 1083, 1184, 1186, 1231, 1700, 2950, 3802, 600];
   const texts = fc.string({ unit: fc.constantFrom(...'{},"\\ 1.eNULx') }).map((text) => Buffer.from(text));
   const values = fc.oneof(fc.uint8Array({ maxLength: 40 }), fc.uint8Array({ minLength: 8, maxLength: 8 }), texts);
   const session = { user: '', database: '', settings: {} };
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(...oids), values, fc.nat(1), (oid, value, format) => {
       const request = {
         isDescription: false,
@@ -139,12 +139,12 @@ test('statements end only at semicolons outside of quotes and comments', () => {
   );
 });
 
-test('any sequence of words is a command, or is refused as the client’s mistake', () => {
+test('any sequence of words is a command, or is refused as the client’s mistake', async () => {
   const words =
     "set local show time zone all to = , ; begin declare cursor for select fetch 1 close 'a ' \" $1 $0 /* . release x reset".split(
       ' ',
     );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.constantFrom(...words), { maxLength: 6 }), (some) => {
       for (const each of commandsOf(some.join(' ')))
         if (each.kind === 'refused') assert.ok(each.error instanceof SqlError, each.error.stack);

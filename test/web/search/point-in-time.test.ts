@@ -28,7 +28,7 @@ const open = async (topics: string): Promise<string> => (await post(`/${topics}/
 
 async function allIds(id: string, body: object): Promise<string[]> {
   const ids: string[] = [];
-  for (let last: Json; ; ) {
+  for (let last: Json; ;) {
     const { body: page } = await post('/_search', { ...body, pit: { id, keep_alive: '1m' }, search_after: last?.sort });
     assert.equal(page.pit_id, id, JSON.stringify(page));
     last = page.hits.hits.at(-1);

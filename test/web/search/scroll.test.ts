@@ -32,7 +32,7 @@ const idsOf = ({ hits }: Json): string[] => hits.hits.map(({ _id }: Json) => _id
 /** The ids of this page and all later ones. */
 async function pagesFrom(first: Answer): Promise<string[][]> {
   const pages: string[][] = [];
-  for (let page = first; ; ) {
+  for (let page = first; ;) {
     assert.equal(page.status, 200, JSON.stringify(page.body));
     assert.deepEqual(page.body.hits.total, first.body.hits.total);
     if (page.body.hits.hits.length === 0) return pages;

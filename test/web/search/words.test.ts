@@ -51,9 +51,9 @@ test('calculates with dates', () => {
   assert.equal(parseDateMath('yesterday', { nowMs }), undefined);
 });
 
-test('patterns of field names match what a regular expression would', () => {
+test('patterns of field names match what a regular expression would', async () => {
   const text = (letters: string) => fc.string({ unit: fc.constantFrom(...letters), maxLength: 7 });
-  fc.assert(
+  await fc.assert(
     fc.property(text('ab.*'), text('ab.'), fc.boolean(), (pattern, name, withBelow) => {
       const expected = new RegExp(
         `^${pattern.replaceAll('.', '\\.').replaceAll('*', '.*')}${withBelow ? '(\\.|$)' : '$'}`,

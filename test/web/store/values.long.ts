@@ -50,7 +50,7 @@ test('times in any notation are compared and sorted with all their digits', asyn
   assert.deepEqual(await found('times', 'seen == 2026-03-10T07:55:00.123100Z'), [10]);
   assert.deepEqual(await column("select _offset from times where seen = '2026-03-10T09:47+02:00'"), ['2']);
   const paged: number[] = [];
-  for (let last: unknown; paged.length < count; ) {
+  for (let last: unknown; paged.length < count;) {
     const { answer } = await store.search('times', { sort: [{ seen: 'desc' }], size: 1, search_after: last });
     paged.push(answer.hits.hits[0]._source.offset);
     last = answer.hits.hits[0].sort;

@@ -67,13 +67,6 @@ export const basics = suite('basics', 'the unit tests, the structure of the code
     ],
   },
   {
-    name: 'node-26',
-    shows: 'the tests of the codecs on Node.js 26',
-    when: 'always',
-    reads: ['test/protocol/', 'test/codecs/', 'sim/'],
-    commands: ['bash .ci/checks/node-26.sh'],
-  },
-  {
     name: 'package',
     shows: 'the packed npm package, installed and used',
     when: 'quick',

@@ -37,7 +37,7 @@ export const tail: Check = {
         await records.getByRole('row').nth(1).waitFor();
         const texts = new Set<string>();
         let slowestMs = 0;
-        for (const endMs = performance.now() + WATCHED_MS; performance.now() < endMs; ) {
+        for (const endMs = performance.now() + WATCHED_MS; performance.now() < endMs;) {
           const askedMs = performance.now();
           texts.add((await records.textContent()) ?? '');
           slowestMs = Math.max(slowestMs, performance.now() - askedMs);

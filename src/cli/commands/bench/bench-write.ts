@@ -64,7 +64,7 @@ export async function writeRecords(
   const startMs = performance.now();
   const endMs = startMs + load.seconds * 1_000;
   let sent = 0;
-  for (let batch = 0; sent < load.records; ) {
+  for (let batch = 0; sent < load.records;) {
     if (inFlight.size >= BATCHES_IN_FLIGHT * load.leaders) await Promise.race(inFlight);
     const nowMs = performance.now();
     if (failure !== undefined || nowMs >= endMs) break;

@@ -5,11 +5,7 @@ import { daysOf, microsOf } from './conversions.ts';
 
 /** The type that a schema or some values call for, without field ids. Undefined: nothing is known yet. */
 export type Shape =
-  | Primitive
-  | Quoted
-  | StructShape
-  | { readonly kind: 'list' | 'map'; readonly item: Shape }
-  | undefined;
+  Primitive | Quoted | StructShape | { readonly kind: 'list' | 'map'; readonly item: Shape } | undefined;
 
 /** Numbers in quotes. Alone they are strings, such as ids; beside numbers they are numbers. */
 type Quoted = `"${Primitive}"`;

@@ -35,7 +35,7 @@ export async function avroRecords<Value>(file: Buffer): Promise<Value[]> {
   const count = reader.safeZigzag();
   const block = inflateRawSync(readAvro(BYTES, reader) as Buffer);
   const records: Value[] = [];
-  for (let position = 0; records.length < count; ) {
+  for (let position = 0; records.length < count;) {
     // A reader limits the number of its values, so each record gets its own.
     const next = new ByteReader(block, position);
     records.push(readAvro(type, next) as Value);

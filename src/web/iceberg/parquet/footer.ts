@@ -22,7 +22,7 @@ export async function addLogicalTypes(path: string): Promise<void> {
   tail.writeUInt32LE(footer.length);
   const bytes = Buffer.concat([footer, tail]);
   // On a full disk, the write after a short one fails.
-  for (let at = 0; at < bytes.length; ) at += (await file.write(bytes, at, bytes.length - at, start + at)).bytesWritten;
+  for (let at = 0; at < bytes.length;) at += (await file.write(bytes, at, bytes.length - at, start + at)).bytesWritten;
 }
 
 function withLogicalTypes(footer: Buffer): Buffer {

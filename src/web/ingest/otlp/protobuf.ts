@@ -12,7 +12,7 @@ export function* protobufLogs(request: Buffer): Generator<ReadLog, void> {
   for (const resourceLogs of fieldsOf(request, 1)) {
     const resource = new Map<string, Value>();
     for (const bytes of fieldsOf(resourceLogs, 1))
-      for (const reader = limited(bytes); reader.next(); )
+      for (const reader = limited(bytes); reader.next();)
         if (reader.field === 1) readPair(reader.message(), resource, 0);
     for (const scopeLogs of fieldsOf(resourceLogs, 2)) {
       const [scope = Buffer.alloc(0)] = fieldsOf(scopeLogs, 1);
@@ -47,7 +47,7 @@ function withLength(field: number, bytes: Buffer): Buffer {
 
 /** Fields may come in any order, so a message is read once for each. */
 function* fieldsOf(message: Buffer, field: number): Generator<Buffer, void> {
-  for (const reader = new ProtobufReader(message); reader.next(); ) if (reader.field === field) yield reader.bytes();
+  for (const reader = new ProtobufReader(message); reader.next();) if (reader.field === field) yield reader.bytes();
 }
 
 function limited(message: Buffer): ProtobufReader {

@@ -37,7 +37,7 @@ export function hasOnlyText(batches: Buffer, header: Buffer): boolean {
  */
 function plainRecords(view: DataView, start: number, end: number): number {
   let headerBytes = 0;
-  for (let at = start; at < end; ) {
+  for (let at = start; at < end;) {
     let byte = view.getUint8(at++);
     let size = byte & 0x7f;
     for (let shift = 7; byte > 0x7f; shift += 7) {

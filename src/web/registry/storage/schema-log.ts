@@ -235,7 +235,7 @@ export class SchemaLog {
   /** Replaces the state in one step, since requests use it meanwhile. Changes nothing if the topic's records are deleted. */
   async #readAgain(startOffset: number): Promise<void> {
     const all: Fetched[] = [];
-    for (let offset = startOffset, isAtEnd = false; !isAtEnd; ) {
+    for (let offset = startOffset, isAtEnd = false; !isAtEnd;) {
       const fetched = await this.#fetch(offset);
       if (fetched.topicId !== this.#topicId || fetched.logStartOffset > offset) return;
       all.push(fetched);

@@ -60,7 +60,7 @@ function guess(low: BatchPosition, high: BatchPosition, wanted: number, step: nu
  */
 function firstHeader(bytes: Buffer, above: number, below: number): number {
   const { HEADER_BYTES, MAGIC, MAGIC_AT } = batchHeader;
-  for (let from = MAGIC_AT; ; ) {
+  for (let from = MAGIC_AT; ;) {
     const magicAt = bytes.indexOf(MAGIC, from);
     const at = magicAt - MAGIC_AT;
     if (magicAt < 0 || at + HEADER_BYTES > bytes.length) return -1;

@@ -87,7 +87,7 @@ export class SliceScan {
 
   /** Lets the matcher skip several batches at once. */
   async #scanRuns(view: Buffer): Promise<void> {
-    for (let from = 0; from < view.length && !this.#isFull; ) {
+    for (let from = 0; from < view.length && !this.#isFull;) {
       let to = from + batchHeader.sizeBytes(view, from);
       let count = 1;
       for (; to < view.length; count++) {

@@ -65,7 +65,7 @@ function addCells(distribution: Distribution, added: readonly number[]): void {
 
 function joined(a: readonly number[], b: readonly number[], droppedBits: number): number[] {
   const cells: number[] = [];
-  for (let left = 0, right = 0; left < a.length || right < b.length; ) {
+  for (let left = 0, right = 0; left < a.length || right < b.length;) {
     const isLeft = right === b.length || (left < a.length && a[left]! <= b[right]!);
     const from = isLeft ? a : b;
     const at = isLeft ? left : right;

@@ -36,7 +36,7 @@ export async function* streamAnswer(
     const more = { progress, is_running: isRunning, is_complete: running.isComplete };
     return `${answerOf(running, performance.now() - startMs, more, hasTexts)}\n`;
   };
-  for (let waitMs = FIRST_MS; ; ) {
+  for (let waitMs = FIRST_MS; ;) {
     await Promise.race([ended, sleep(waitMs, undefined, { ref: false })]);
     if (signal.aborted) return;
     if (failure !== undefined) throw failure;

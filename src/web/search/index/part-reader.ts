@@ -100,7 +100,7 @@ export class PartReader {
    */
   async read(part: UsablePart, use: (table: Table, range: ScanRange) => boolean): Promise<void> {
     const { partition } = part;
-    for (let from = part.from; from < part.to; ) {
+    for (let from = part.from; from < part.to;) {
       if (performance.now() - this.#turnMs > TURN_MS) {
         await nextTurn();
         this.#turnMs = performance.now();

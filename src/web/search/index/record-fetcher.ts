@@ -40,7 +40,7 @@ export class RecordFetcher {
   async #readRun(run: readonly Place[], visit: (document: Document) => void, isStopped: () => boolean): Promise<void> {
     const { topic, partition } = run[0]!;
     let recordBytes = RECORD_BYTES;
-    for (let left = run.map(({ offset }) => offset); left.length > 0 && !isStopped(); ) {
+    for (let left = run.map(({ offset }) => offset); left.length > 0 && !isStopped();) {
       const offset = left[0]!;
       // A leader sends at least one batch.
       const maxBytes = Math.min(FETCH_BYTES_MAX, 1 + Math.ceil((left.at(-1)! - offset) * recordBytes));

@@ -35,7 +35,7 @@ function list(text: string, options: TypedOptions, depth: number): Clause | unde
     isAnd = undefined;
   };
   const closing = closingBrackets(text);
-  for (let at = 0; at < text.length; ) {
+  for (let at = 0; at < text.length;) {
     const sign = text[at]!;
     if (sign === '-') {
       negations++;

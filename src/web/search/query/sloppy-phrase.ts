@@ -28,7 +28,7 @@ export function sloppyCount(words: readonly PhraseWord[], slop: number): number 
   const last = (): number => words.reduce((end, _, word) => Math.max(end, start(word)), -Infinity);
   const weight = (moves: number): number => (moves <= slop ? 1 / (moves + 1) : 0);
   if (!separate()) return 0;
-  for (let count = 0; ; ) {
+  for (let count = 0; ;) {
     const word = first();
     const next = start(first(word));
     let moves = last() - start(word);

@@ -117,7 +117,7 @@ function hasPieces(text: string, pieces: readonly RegExp[], isOpen: boolean, ana
   /** The end of the first fitting occurrence of a piece. */
   const endOf = (index: number, within: string, base: number, from: number): number | undefined => {
     const piece = pieces[index]!;
-    for (piece.lastIndex = from - base; ; ) {
+    for (piece.lastIndex = from - base; ;) {
       const found = piece.exec(within);
       if (found === null) return undefined;
       const [first, end] = [base + found.index, base + found.index + found[0].length];

@@ -26,7 +26,7 @@ export function passagesOf(text: string, marked: readonly WordSpan[], size: numb
   const words = wordBorders(text);
   const passages: Passage[] = [];
   let [to, sentenceEnd] = [0, 0];
-  for (let next = 0; next < marked.length; ) {
+  for (let next = 0; next < marked.length;) {
     const at = marked[next]!.from;
     let from = to;
     if (at >= sentenceEnd) {

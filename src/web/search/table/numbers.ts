@@ -48,7 +48,7 @@ export function between(
   };
   const found = scratch(positions.length);
   let count = 0;
-  for (let from = 0; from < positions.length; ) {
+  for (let from = 0; from < positions.length;) {
     let zone = Math.floor(positions[from]! / ZONE);
     const kind = kindOf(zone++);
     while (2 * zone < zones.length && kindOf(zone) === kind) zone++;

@@ -29,7 +29,7 @@ export class TextBatches {
   /** Yields a result for each text. `dimensions`: of the topic's vectors, if known. Throws ServiceError in an outage. */
   async *embed(texts: readonly string[], dimensions: number | undefined): AsyncGenerator<Float32Array | Failure, void> {
     let length = dimensions;
-    for (let at = 0; at < texts.length; ) {
+    for (let at = 0; at < texts.length;) {
       const isProbed = this.#needsProbe;
       if (isProbed) await this.#service.embed([PROBE], length);
       const batch =

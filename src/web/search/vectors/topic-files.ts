@@ -128,7 +128,7 @@ export class TopicFiles {
       `node ${nodeId} does not send vectors/${folder}/${file.name}: see whether it can read that file`,
     );
     async function* chunks(): AsyncGenerator<Buffer, void> {
-      for (let at = 0; ; ) {
+      for (let at = 0; ;) {
         const text = await ask('vectorChunk', { nodeId, folder, name: file.name, at });
         if (text === null) throw gone;
         if (text === '') return;

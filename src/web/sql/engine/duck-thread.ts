@@ -39,7 +39,7 @@ export class DuckThread {
       },
       () => {},
     );
-    this.#worker.on('error', (error) => {
+    this.#worker.on('error', (error: Error) => {
       this.#ready.reject(new Error(`the SQL engine can't start: ${error.message}`, { cause: error }));
       // The process cannot continue without this thread.
       if (isReady) process.exit(1);

@@ -28,7 +28,7 @@ export function withTimesInUtc(query: Statement, statement: SyntaxNode, timestam
   const names = new Set(timestamps);
   const aliases = aliasesOf(statement);
   // An alias may stand for another one.
-  for (let size = -1; size < names.size; ) {
+  for (let size = -1; size < names.size;) {
     size = names.size;
     for (const [name, node] of aliases) if (isTimestamp(node, names)) names.add(name);
   }

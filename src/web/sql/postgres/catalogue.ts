@@ -45,7 +45,7 @@ export class Catalogue {
     const answer = await this.#database.run(request.session, messagesFor(sql, request));
     const rows: Buffer[] = [];
     let columns: SqlColumn[] = [];
-    for (const all = new Fields(answer); all.left > 0; ) {
+    for (const all = new Fields(answer); all.left > 0;) {
       const start = answer.length - all.left;
       const type = all.letter();
       const fields = new Fields(all.bytes(all.int32() - 4));

@@ -96,7 +96,7 @@ export class RowBytes {
       this.#pair(at + 1, (micros / 10_000) | 0);
       this.#pair(at + 3, ((micros / 100) | 0) % 100);
       this.#pair(at + 5, micros % 100);
-      for (at += 7; bytes[at - 1] === ZERO; ) at--;
+      for (at += 7; bytes[at - 1] === ZERO;) at--;
     }
     this.#end(this.#letters(at, after));
   }

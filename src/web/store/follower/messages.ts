@@ -19,9 +19,7 @@ export interface IndexerSetup {
 }
 
 export type ToIndexer =
-  | { readonly kind: 'partitions'; readonly partitions: readonly SearchablePartition[] }
-  | InvalidFile
-  | ChannelMessage;
+  { readonly kind: 'partitions'; readonly partitions: readonly SearchablePartition[] } | InvalidFile | ChannelMessage;
 
 export interface PartitionState {
   readonly topicId: string;

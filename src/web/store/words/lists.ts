@@ -44,7 +44,7 @@ export function visitBlock(
   visit: (list: List) => void,
   isWanted: (length: number) => boolean,
 ): boolean {
-  for (let at = 0; at < block.length; ) {
+  for (let at = 0; at < block.length;) {
     let length = numberAt(block, at);
     const more = numberAt(block, end);
     for (at = end; at < end + more; at++) word[length++] = block[at]!;

@@ -66,7 +66,7 @@ export class Splitter {
   /** False if the text has a colour, which can be in the middle of a word. */
   #addWords(bytes: Buffer, from: number, to: number): boolean {
     const classes = this.#classes;
-    for (let at = from; at < to; ) {
+    for (let at = from; at < to;) {
       const start = at;
       let seen = 0;
       let next = classes[bytes[at]!]!;
@@ -74,7 +74,7 @@ export class Splitter {
         at++;
         continue;
       }
-      for (let last = 0; ; ) {
+      for (let last = 0; ;) {
         while ((next & IN_WORD) !== 0) {
           seen |= last = next;
           next = ++at < to ? classes[bytes[at]!]! : 0;

@@ -91,7 +91,7 @@ export class Words {
     if (!isPrefix && this.#lacks(wanted)) return;
     const firsts = this.#firstWords;
     let low = 0;
-    for (let high = firsts.length; low < high; ) {
+    for (let high = firsts.length; low < high;) {
       const middle = (low + high) >> 1;
       if (compareBytes(firsts.bytes, firsts.startOf(middle), firsts.endOf(middle), wanted, 0, wanted.length) <= 0)
         low = middle + 1;

@@ -46,7 +46,7 @@ export class Wire implements Disposable {
   async ask(...messages: Buffer[]): Promise<Answer> {
     this.socket.write(Buffer.concat(messages));
     const answer: Answer = { types: '', bodies: [] };
-    for (let type = ''; type !== 'Z'; ) {
+    for (let type = ''; type !== 'Z';) {
       while (this.#unread.length < 5 || this.#unread.length <= this.#unread.readInt32BE(1)) {
         const { done, value } = await this.#chunks.next().catch(() => ({ done: true, value: undefined }));
         if (done) return answer;

@@ -86,7 +86,7 @@ const evolutions = fc
 
 test('data is readable with every schema that counts as compatible, and with no other', async () => {
   await fc.assert(
-    fc.asyncProperty(evolutions, async ([before, after]) => {
+    fc.property(evolutions, async ([before, after]) => {
       const [old, latest] = await Promise.all(
         [before, after].map((each) => parseSchema('AVRO', JSON.stringify(each), [], true)),
       );
@@ -113,7 +113,7 @@ test('backward for one order is forward for the other', async () => {
     return [{ version, parse: () => Promise.resolve(schema) }];
   };
   await fc.assert(
-    fc.asyncProperty(schemas, schemas, async (before, after) => {
+    fc.property(schemas, schemas, async (before, after) => {
       const [old, latest] = await Promise.all(
         [before, after].map((each) => parseSchema('AVRO', JSON.stringify(each), [])),
       );

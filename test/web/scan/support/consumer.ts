@@ -16,7 +16,7 @@ export async function consume(
   const broker = await kafka.anyBroker();
   const found: ConsumedRecord[] = [];
   const aborting = new Set<number>();
-  for (let offset = from; offset < to; ) {
+  for (let offset = from; offset < to;) {
     const request = {
       maxWaitMs: 0,
       minBytes: 0,

@@ -27,7 +27,7 @@ export class RandomTopic {
     const step = bytes / Math.max(1, transactions);
     for (let transaction = 0; transaction < Math.max(1, transactions); transaction++) {
       const producer = producers[this.#random.below(2)]!;
-      for (let written = 0; written < step; ) {
+      for (let written = 0; written < step;) {
         if (transactions > 0 && this.#random.below(4) === 0) {
           const value = this.#text(this.#random.below(3_000));
           const partition = this.#random.below(this.#partitions);

@@ -4,13 +4,7 @@ import { type Header, headersOf, NUMBER_FORMATS, type RecordRow, topicPath } fro
 
 /** How a typed key or value becomes bytes. */
 export type DraftFormat =
-  | 'text'
-  | 'schema'
-  | 'cbor'
-  | 'msgpack'
-  | 'base64'
-  | 'null'
-  | (typeof NUMBER_FORMATS)[number][0];
+  'text' | 'schema' | 'cbor' | 'msgpack' | 'base64' | 'null' | (typeof NUMBER_FORMATS)[number][0];
 
 export interface DraftSide {
   readonly text: string;

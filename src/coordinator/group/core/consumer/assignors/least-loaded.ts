@@ -22,7 +22,7 @@ export class LeastLoaded {
 
   #sink(from: number): void {
     const heap = this.#heap;
-    for (let at = from; ; ) {
+    for (let at = from; ;) {
       const left = 2 * at + 1;
       let first = at;
       for (const child of [left, left + 1]) {
