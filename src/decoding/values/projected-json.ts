@@ -38,8 +38,9 @@ interface Wanted {
 
 const compiled = new WeakMap<Projection, readonly Wanted[] | undefined>();
 
-function wantedOf({ fields }: Projection): readonly Wanted[] | undefined {
-  return fields && [...fields].map(([name, part]) => ({ name, bytes: Buffer.from(name), within: wantedOf(part) }));
+function wantedOf(projection: Projection): readonly Wanted[] | undefined {
+  const names = projection.fields?.keys().toArray();
+  return names?.map((name) => ({ name, bytes: Buffer.from(name), within: wantedOf(projection.part(name)) }));
 }
 
 /** The needed fields of a JSON object. Undefined if the bytes are anything else, or a complete parse is needed. */
