@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import type { Timer } from '../../base/index.ts';
 import { heartbeatApi } from '../../protocol/generated/heartbeat.ts';
 import { joinGroupApi } from '../../protocol/generated/join-group.ts';
@@ -55,21 +56,10 @@ async function join(
 ): Promise<void> {
   const coordinator = await client.coordinator(groupId);
   const timeouts = { sessionTimeoutMs: SESSION_MS, rebalanceTimeoutMs: SESSION_MS };
-  const ask = () => {
-    const protocols = [{ name: `only ${member.memberId}`, metadata: NO_TOPICS }];
-    return coordinator.ask(joinGroupApi, {
-      groupId,
-      memberId: member.memberId,
-      ...timeouts,
-      protocolType: 'consumer',
-      protocols,
-    });
-  };
-  let joined = await ask();
-  if (joined.errorCode === ErrorCode.MEMBER_ID_REQUIRED) {
-    member.memberId = joined.memberId;
-    joined = await ask();
-  }
+  const protocols = [{ name: `only ${randomUUID()}`, metadata: NO_TOPICS }];
+  const request = { groupId, memberId: '', ...timeouts, protocolType: 'consumer', protocols };
+  // Later versions first make the caller a pending member, whose leaving would interrupt the holder of the lock.
+  const joined = await coordinator.ask(joinGroupApi, request, 3);
   if (joined.errorCode === ErrorCode.INCONSISTENT_GROUP_PROTOCOL)
     throw new ExplainedError(ErrorCode.NON_EMPTY_GROUP, whenTaken);
   if (joined.errorCode !== ErrorCode.NONE) throw new KafkaError(joined.errorCode, undefined, groupId);
