@@ -303,10 +303,11 @@ export class Cluster {
   }
 
   /** The first registration raises an older level for good. Throws ClusterError if the user wants to keep that level. */
-  #checkLevel({ featureLevel, featureLevelsKnown: { min }, controllerId }: Metadata): void {
+  #checkLevel({ featureLevel, featureLevelsKnown: { min }, state }: Metadata): void {
     const { config, transport, node } = this.#options;
-    const controller = controllerId === node.record.nodeId ? undefined : transport?.peer(controllerId).identity;
-    const isHeld = !config.boolean('auto.finalize.enable') || (controller?.featureLevel.min ?? min) < min;
+    const isOlder = (id: NodeId): boolean =>
+      id !== node.record.nodeId && (transport?.peer(id).identity?.featureLevel.min ?? min) < min;
+    const isHeld = !config.boolean('auto.finalize.enable') || state.members.keys().some(isOlder);
     if (featureLevel >= min || !isHeld) return;
     throw new ClusterError(
       `The cluster has feature level ${featureLevel}, and this release needs ${min}. Either finalize the upgrade with release 0.7.0, or stop all nodes and start this release without auto.finalize.enable=false, which leaves no way back.`,

@@ -75,6 +75,15 @@ describe('the feature level of a cluster', () => {
     assert.equal((await nodes.restart(1, former)).metadata.featureLevel, 6);
   });
 
+  it('a release does not raise a level below its lowest one beside a running older release', async () => {
+    await nodes.found(THREE, FORMER);
+    for (const id of THREE) await nodes.nodes.get(id)!.kill();
+    // Node 1 becomes the controller, since only it starts an election.
+    const older = await nodes.open(2, { ...NEXT, settings: { 'raft.election.timeout.ms': '5000' } });
+    older.start().catch(() => {});
+    await refused(nodes.open(1, LAST), /has feature level 6, and this release needs 7/);
+  });
+
   it('a new cluster begins at the highest level, also if upgrades are held', async () => {
     await nodes.found(THREE, { ...NEXT, settings: HOLD });
     await allAt(7);
