@@ -268,7 +268,7 @@ export class ReplicaReconciler {
         toOpen.push(this.#toOpen(topic.id, partition, assignment));
       }
     }
-    if (toOpen.length === 0) return;
+    if (toOpen.length === 0 || metadata.state.topicById(topic.id) === undefined) return;
     // These logs belong to a deleted topic with the same name, so nothing has to be confirmed.
     await this.#strayLogs.deleteAll((id) => id.topic === topic.name && id.topicId !== topic.id);
     // A starting node does not wait, since it accepts clients only when its replicas are open.
