@@ -9,6 +9,7 @@ import { temporaryDirectory } from '../../test/support/system/temporary.ts';
 
 const TESTS = [
   'test/web/{sql,iceberg,columns,store}/*.{test,long}.ts',
+  'test/web/postgres/queries.test.ts',
   'test/web/mcp/{partial,tools}.test.ts',
   'test/server/iceberg-*.test.ts',
   'test/cli/commands/sql.test.ts',

@@ -7,7 +7,7 @@ import { eventually } from '../../support/patience.ts';
 import { rowsOf, TestPort } from './support/port.ts';
 import { bind, describe, execute, first, parse, STARTUP, SYNC, Wire } from './support/wire.ts';
 
-const ENDLESS = 'select count(*) from range(1000000000000) where range % 7 = 8';
+const ENDLESS = 'select count(*) from range(1000000000000) where hash(range) = 8';
 /** The value in the middle is in no sample. */
 const withFraction = (count: number) =>
   Array.from({ length: count }, (_, id) => ({ id, amount: id === count / 2 ? 0.5 : id }));

@@ -1,5 +1,12 @@
 import { type DuckDBDataChunk, type DuckDBType, DuckDBTypeId, type DuckDBVector } from '@duckdb/node-api';
-import { chunkVector, duckBindings, INLINE_BYTES_MAX, POINTER_AT, STRING_BYTES } from '../../duckdb/index.ts';
+import {
+  chunkVector,
+  duckBindings,
+  INLINE_BYTES_MAX,
+  POINTER_AT,
+  STRING_BYTES,
+  type Vector,
+} from '../../duckdb/index.ts';
 import type { RowWriter } from '../duck/rows.ts';
 import { doubleText } from './numbers.ts';
 import { RowBytes } from './row-bytes.ts';
@@ -71,6 +78,7 @@ class Column {
   readonly #writeObject: (row: number) => void;
   readonly #timestamps: Timestamps;
   #objects: () => DuckDBVector = undefined as never;
+  #vector: Vector = undefined as never;
   #data: Uint8Array = NO_BYTES;
   #view = new DataView<ArrayBufferLike>(NO_BYTES.buffer);
   #valid: Uint8Array | null = null;
@@ -98,6 +106,7 @@ class Column {
     this.#objects = () => chunk.getColumnVector(index);
     if (this.#way === Way.Object) return;
     const vector = chunkVector(chunk.chunk, index);
+    this.#vector = vector;
     this.#rowCount = chunk.rowCount;
     this.#data = duckBindings().vector_get_data(vector, this.#size * this.#rowCount);
     this.#view = new DataView(this.#data.buffer, this.#data.byteOffset, this.#data.length);
@@ -146,6 +155,11 @@ class Column {
     const length = this.#lengthAt(row);
     if (length <= INLINE_BYTES_MAX) {
       this.#out.copy(this.#data, row * STRING_BYTES + 4, length);
+      return;
+    }
+    const own = duckBindings().vector_get_string_data?.(this.#vector, row);
+    if (own !== undefined) {
+      this.#out.copy(own, 0, length);
       return;
     }
     const address = this.#addressAt(row);
