@@ -74,7 +74,7 @@ test('buckets of SQL are those of searches while the clocks change', async () =>
     'clocks',
     times.map((ms) => ({ seen: new Date(ms).toISOString() })),
   );
-  for (const zone of ['Europe/Berlin', 'America/Havana', 'Asia/Kolkata'])
+  for (const zone of ['Europe/Berlin', 'Asia/Beirut', 'America/New_York', 'Asia/Kolkata'])
     for (const [bucket, interval] of [
       ["date_trunc('hour', seen)", { calendar_interval: 'hour' }],
       ["date_trunc('day', seen)", { calendar_interval: 'day' }],
