@@ -9,7 +9,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
-const NODE_NEEDED = 24;
+const NODE_NEEDED = 26;
 const PERMITTED =
   /^(package\.json|(README|CHANGELOG|ARCHITECTURE|CONTRIBUTING)\.md|(bench|compat(\/\w+)?)\/README\.md|deploy\/(alerts\.yaml|grafana\/[^/]+\.json)|LICENSE|bin\/((chronik|chronik-server)(\.cjs)?|portable\.cjs|launch\.mjs)|wrappers\/node\/testing\.cjs|docs\/.+|bundle\/([^/]+\.js|LICENSES\.txt|ui\/[^/]+\.(js|css|html)(\.br|\.gz)?)|dist\/.+\.(js|d\.ts))$/;
 
@@ -185,7 +185,7 @@ test('with an old Node, the commands name the required and the present version',
   const launcher = join(folder, 'node_modules', manifest.name, 'bin/launch.mjs');
   const { status, stderr } = spawnSync(oldNode!, [launcher, 'main'], { encoding: 'utf8' });
   assert.equal(status, 1);
-  assert.match(stderr, /^chronik: needs Node\.js 24 or newer, but this is v\d+\.\d+\.\d+ \(.+\)\n$/);
+  assert.match(stderr, /^chronik: needs Node\.js 26 or newer, but this is v\d+\.\d+\.\d+ \(.+\)\n$/);
 });
 
 /** The examples in the documentation, with a file name for each. */
