@@ -51,7 +51,12 @@ async function run({ facts, folder }: WriterStart): Promise<never> {
     const due = tables.filter((table) => writers.get(table.id)!.isDue || writers.get(table.id)!.isAskedBy(table));
     // From a random start, so that a table that ends this process does not starve those after it.
     due.push(...due.splice(0, Math.floor(Math.random() * due.length)));
-    for (const table of due) await ask('icebergReport', await writers.get(table.id)!.turn(table));
+    for (const table of due) {
+      const report = await writers.get(table.id)!.turn(table);
+      await ask('icebergReport', report);
+      // After an internal error, DuckDB refuses all work until the next process starts.
+      if (report.error?.includes('database has been invalidated') === true) throw new Error(report.error);
+    }
     if (due.length === 0) await sleep(IDLE_MS);
   }
 }

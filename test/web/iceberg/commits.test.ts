@@ -151,6 +151,15 @@ test('small files are merged across schemas, snapshots expire, and unused files 
   await table.assertComplete();
 });
 
+test('files are merged if only some have a struct within a struct', async () => {
+  const table = newTable();
+  const [flat, nested] = ['{"to":{"a":{"n":1}}}', '{"to":{"a":{"n":1},"b":{"c":2}}}'];
+  await table.append(flat, '{"to":null}', flat);
+  for (let count = 0; count < 4; count++) await table.append(nested, nested);
+  assert.equal((await table.files()).length, 1);
+  await table.assertComplete();
+});
+
 test('a shorter snapshot retention applies at once', async () => {
   const table = newTable();
   for (const value of ['{"a":1}', '{"a":2}']) await table.append(value);

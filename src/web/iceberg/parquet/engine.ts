@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { rm } from 'node:fs/promises';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { type DuckDBAppender, type DuckDBConnection, DuckDBDataChunk, DuckDBInstance } from '@duckdb/node-api';
 import type { FileStatistics } from '../format/manifests.ts';
 import type { Field } from '../format/schema.ts';
@@ -98,12 +98,14 @@ export class ParquetEngine {
   }
 
   /** Writes the rows of several files into one. Files may lack the newer columns, at any depth. */
-  merge(paths: readonly string[]): Promise<LocalFile> {
+  async merge(paths: readonly string[]): Promise<LocalFile> {
     const columns = this.#fields.map(
       ({ name, type }) => `${identifier(name)}::${typeText(type)} as ${identifier(name)}`,
     );
-    const files = `read_parquet([${paths.map(literal).join()}], union_by_name = true, hive_partitioning = false)`;
-    return this.#write(`select ${columns.join()} from (from ${files} union all by name from staged)`);
+    const reads = (await this.#withSameColumns(paths)).map(
+      (files) => `from read_parquet([${files.map(literal).join()}], union_by_name = true, hive_partitioning = false)`,
+    );
+    return this.#write(`select ${columns.join()} from (${[...reads, 'from staged'].join(' union all by name ')})`);
   }
 
   /** A path for a file that `clear` deletes. */
@@ -126,6 +128,18 @@ export class ParquetEngine {
   close(): void {
     this.#connection.closeSync();
     this.#instance.closeSync();
+  }
+
+  /**
+   * DuckDB 2.0.1 fails if one `read_parquet` has files with and without a nested struct. A table only gains columns, so
+   * their number tells files apart.
+   */
+  async #withSameColumns(paths: readonly string[]): Promise<string[][]> {
+    const result = await this.#connection.runAndReadAll(
+      `select file_name, count(*) from parquet_schema([${paths.map(literal).join()}]) group by all`,
+    );
+    const counts = new Map(result.getRows().map(([path, count]) => [basename(String(path)), count]));
+    return [...Map.groupBy(paths, (path) => counts.get(basename(path))).values()];
   }
 
   async #write(query: string): Promise<LocalFile> {

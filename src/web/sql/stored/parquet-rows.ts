@@ -38,6 +38,8 @@ export function parquetRows(
   const namesOf = (link: Link): string[] => typesOf(link).map(([name]) => name);
   if (alike.length <= READS_MAX)
     return alike.map((group) => read(group, namesOf(group[0]!), false)).join('\nunion all by name\n');
+  // With `union_by_name`, DuckDB 2.0.1 fails if the items of a list have a nested struct only in some files.
+  if (used.some(({ path }) => path.includes(null))) return undefined;
   const parts = [...links.keys()];
   const columns = new Set(
     parts.flatMap(({ description }) => [...eachShape(description.shape)].map(([path]) => String(path))),
