@@ -210,6 +210,7 @@ shippers() {
 
 # Spark, Polars, ClickHouse and Daft, and Debezium with PostgreSQL.
 engines() {
+  need micromamba 'install it from conda-forge'
   need mvn 'install Maven'
   local source=$here/web/engines target=$cache/engines stamp
   postgres_server
@@ -219,6 +220,8 @@ engines() {
     venv "$target/venv" "$source/requirements.txt"
     mvn -q -B -f "$source/pom.xml" dependency:copy-dependencies -DoutputDirectory="$target/libs"
     mvn -q -B dependency:copy -Dartifact=org.apache.iceberg:iceberg-spark-runtime-4.1_2.13:1.12.0 -DoutputDirectory="$target/spark"
+    # Iceberg has no library for a later Spark, and this one fails on Java 25.
+    micromamba create --yes --quiet --prefix "$target/java" --channel conda-forge openjdk=21
     done_with engines "$stamp"
   fi
   javac -nowarn -proc:none -d "$target/classes" -cp "$target/libs/*" "$source/AvroConverter.java"

@@ -14,10 +14,12 @@ for folder in bin lib lib64; do ln -s "usr/$folder" "$root/$folder"; done
 install -d -m 1777 "$root/tmp"
 cp -L "$checkout/node_modules/node/bin/node" "$root/usr/local/bin/node"
 for program in sh bash sleep env ln install readlink rm cat grep; do cp -L "$(type -P "$program")" "$root/usr/bin/"; done
-ldd "$root/usr/local/bin/node" "$root"/usr/bin/* | grep -oE '(=> |^\s)/\S+' | grep -oE '/\S+' | sort -u | while read -r library; do
-  install -D "$library" "$root$library"
-done
 libraries=$(dirname "$(ldd /bin/sh | grep -oE '/\S+/libc\.so\S*')")
+ldd "$root/usr/local/bin/node" "$root"/usr/bin/* | grep -oE '(=> |^\s)/\S+' | grep -oE '/\S+' | sort -u | while read -r library; do
+  # The image has no cache of the loader, which finds libraries in other folders here.
+  case $library in */ld-linux*) target=$library ;; *) target=$libraries/${library##*/} ;; esac
+  install -D "$library" "$root$target"
+done
 cp -L "$libraries"/lib{rt.so.1,util.so.1,dl.so.2,pthread.so.0} "$root$libraries/"
 cp -r "$(dirname "$(readlink -f "$(command -v npm)")")/.." "$root/usr/local/lib/node_modules/npm"
 ln -s ../lib/node_modules/npm/bin/npm-cli.js "$root/usr/local/bin/npm"

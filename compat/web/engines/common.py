@@ -30,6 +30,7 @@ def wait_for_rows(url, name, rows):
 def spark_session(url):
     from pyspark.sql import SparkSession
 
+    os.environ["JAVA_HOME"] = f"{TOOLS}/java/lib/jvm"
     settings = {
         "spark.sql.extensions": "org.apache.iceberg.spark.extensions.IcebergSparkSessionExtensions",
         "spark.sql.catalog.lake": "org.apache.iceberg.spark.SparkCatalog",
