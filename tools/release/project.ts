@@ -12,7 +12,7 @@ export const { version: VERSION, description: DESCRIPTION } = JSON.parse(
 };
 
 /** The bundled Node.js decides this. */
-export const NEEDS_GLIBC = `On Linux it needs glibc 2.28 or newer. On Alpine and other systems with musl, install Node.js 26 and the npm package ${IS_PUBLISHABLE ? NAMES.npm : 'from a checkout'} instead.`;
+export const NEEDS_GLIBC = `On Linux it needs glibc 2.28 or newer, and libatomic. On Alpine and other systems with musl, install Node.js 26 and the npm package ${IS_PUBLISHABLE ? NAMES.npm : 'from a checkout'} instead.`;
 
 /** By Node's names. `node`: the npm package with its binary. `wheel`: Python's tag. `maven`: activates the profile. */
 export const PLATFORMS = {
