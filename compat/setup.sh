@@ -212,16 +212,16 @@ shippers() {
 engines() {
   need micromamba 'install it from conda-forge'
   need mvn 'install Maven'
-  local source=$here/web/engines target=$cache/engines stamp
+  local source=$here/web/engines target=$cache/engines jdk=openjdk=21 stamp
   postgres_server
-  stamp=$(digest "$source/requirements.txt" "$source/pom.xml")-$python
+  stamp=$(digest "$source/requirements.txt" "$source/pom.xml")-$python-$jdk
   if ! fresh engines "$stamp"; then
     rm -rf "$target"
     venv "$target/venv" "$source/requirements.txt"
     mvn -q -B -f "$source/pom.xml" dependency:copy-dependencies -DoutputDirectory="$target/libs"
     mvn -q -B dependency:copy -Dartifact=org.apache.iceberg:iceberg-spark-runtime-4.1_2.13:1.12.0 -DoutputDirectory="$target/spark"
     # Iceberg has no library for a later Spark, and this one fails on Java 25.
-    micromamba create --yes --quiet --prefix "$target/java" --channel conda-forge openjdk=21
+    micromamba create --yes --quiet --prefix "$target/java" --channel conda-forge "$jdk"
     done_with engines "$stamp"
   fi
   javac -nowarn -proc:none -d "$target/classes" -cp "$target/libs/*" "$source/AvroConverter.java"
