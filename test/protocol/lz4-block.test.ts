@@ -6,7 +6,7 @@ import { Compression, compress, RecordsError, withDecompressed } from '../../src
 import { LZ4_END_BYTES, LZ4_HEAD_BYTES } from '../../src/protocol/records/lz4.ts';
 import { decodeRegularBlock } from '../../src/protocol/records/lz4-block.ts';
 import { xxhash32 } from '../../src/protocol/records/xxhash32.ts';
-import { LZ4_CODE_FILE, renderLz4Code } from '../../tools/assemble-lz4.ts';
+import { codeFile, renderCode } from '../../tools/assemble-wasm.ts';
 
 const BLOCK_BYTES = 1 << 16;
 const MATCH_AT_MAX = BLOCK_BYTES - 12;
@@ -42,7 +42,7 @@ function decodedInJavaScript(block: Buffer, room: number): Buffer | undefined {
 }
 
 test('the code of the LZ4 decoder is that of its source', async () => {
-  assert.equal(readFileSync(LZ4_CODE_FILE, 'utf8'), await renderLz4Code());
+  assert.equal(readFileSync(codeFile('lz4-block'), 'utf8'), await renderCode('lz4-block'));
 });
 
 test('WebAssembly decodes every regular LZ4 block, and no damaged one differently from JavaScript', () => {

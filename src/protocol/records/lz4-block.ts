@@ -1,16 +1,7 @@
-import { readFileSync } from 'node:fs';
 import { LZ4_BLOCK_CODE } from './lz4-block-code.ts';
-
-/** The part of WebAssembly that is used here; TypeScript's library for servers does not declare it. */
-declare const WebAssembly: {
-  readonly Module: new (code: Uint8Array) => object;
-  readonly Instance: new (
-    module: object,
-  ) => { readonly exports: { readonly memory: { readonly buffer: ArrayBuffer }; readonly decode: Decoder['decode'] } };
-};
+import { loadWasm, type WasmProgram } from './wasm.ts';
 
 interface Decoder {
-  readonly memory: Buffer;
   readonly decode: (at: number, end: number, limit: number, matchAtMax: number) => number;
 }
 
@@ -19,7 +10,7 @@ const BLOCK_BYTES_MAX = 1 << 20;
 const INPUT_AT = BLOCK_BYTES_MAX + 4096;
 
 /** One for each thread; null where it cannot run. */
-let decoder: Decoder | null | undefined;
+let decoder: WasmProgram<Decoder> | null | undefined;
 
 /**
  * Decodes an independent LZ4 block with WebAssembly, in less than half the time that JavaScript takes. The result is
@@ -27,29 +18,9 @@ let decoder: Decoder | null | undefined;
  * if the block breaks any other rule: the decoder in JavaScript then tells which.
  */
 export function decodeRegularBlock(block: Buffer, room: number, matchAtMax: number): Buffer | undefined {
-  if (decoder === undefined) decoder = load();
+  if (decoder === undefined) decoder = loadWasm<Decoder>(LZ4_BLOCK_CODE);
   if (decoder === null || block.length > BLOCK_BYTES_MAX || room <= 0) return undefined;
   decoder.memory.set(block, INPUT_AT);
   const size = decoder.decode(INPUT_AT, INPUT_AT + block.length, Math.min(room, BLOCK_BYTES_MAX), matchAtMax);
   return size === -1 ? undefined : decoder.memory.subarray(0, size);
-}
-
-function load(): Decoder | null {
-  // A memory of any size reserves 8 GB of addresses, which a process with a limit needs for other things.
-  if (hasAddressLimit()) return null;
-  try {
-    const { exports } = new WebAssembly.Instance(new WebAssembly.Module(Buffer.from(LZ4_BLOCK_CODE, 'base64')));
-    return { memory: Buffer.from(exports.memory.buffer), decode: exports.decode };
-  } catch {
-    // As with --jitless, or on a processor without SIMD.
-    return null;
-  }
-}
-
-function hasAddressLimit(): boolean {
-  try {
-    return /^Max address space +\d/m.test(readFileSync('/proc/self/limits', 'latin1'));
-  } catch {
-    return false;
-  }
 }

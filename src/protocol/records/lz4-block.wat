@@ -1,4 +1,4 @@
-;; Decodes one independent LZ4 block. `node tools/assemble-lz4.ts` turns this into lz4-block-code.ts.
+;; Decodes one independent LZ4 block. `node tools/assemble-wasm.ts` turns this into lz4-block-code.ts.
 ;; Copies have a fixed width, so they read and write up to 64 bytes behind their end. The caller leaves room for that.
 (module
   (memory (export "memory") 33 33)
