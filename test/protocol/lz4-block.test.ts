@@ -73,3 +73,8 @@ test('WebAssembly leaves a block to JavaScript if a match is too close to its en
   assert.equal(decodeRegularBlock(block(1, 5), 100, 0), undefined);
   for (const bad of [block(1, 4), block(2, 5), block(0, 5)]) assert.equal(decodeRegularBlock(bad, 100, 1), undefined);
 });
+
+test('decoded bytes do not begin near the start of a page, from where some processors copy slowly', () => {
+  const { byteOffset } = decodeRegularBlock(Buffer.from([0x10, 7, 1, 0, 0x50, 1, 1, 1, 1, 1]), 100, 1)!;
+  assert.ok(byteOffset % 4_096 >= 512 && byteOffset % 4_096 <= 4_096 - 512, `they begin at ${byteOffset}`);
+});

@@ -7,6 +7,11 @@ interface Decoder {
 
 /** The memory has the output, a gap, the input, and another gap. Only the pages that are used take memory. */
 const BLOCK_BYTES_MAX = 1 << 20;
+/**
+ * As in lz4-block.wat. Large buffers begin 16 bytes into a page, and on AMD's processors, a copy to there from the start
+ * of a page takes ten times as long as any other.
+ */
+const OUTPUT_AT = 2048;
 const INPUT_AT = BLOCK_BYTES_MAX + 4096;
 
 /** One for each thread; null where it cannot run. */
@@ -22,5 +27,5 @@ export function decodeRegularBlock(block: Buffer, room: number, matchAtMax: numb
   if (decoder === null || block.length > BLOCK_BYTES_MAX || room <= 0) return undefined;
   decoder.memory.set(block, INPUT_AT);
   const size = decoder.decode(INPUT_AT, INPUT_AT + block.length, Math.min(room, BLOCK_BYTES_MAX), matchAtMax);
-  return size === -1 ? undefined : decoder.memory.subarray(0, size);
+  return size === -1 ? undefined : decoder.memory.subarray(OUTPUT_AT, OUTPUT_AT + size);
 }

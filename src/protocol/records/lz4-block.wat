@@ -3,7 +3,8 @@
 (module
   (memory (export "memory") 33 33)
 
-  ;; Decodes [at, end) to [0, limit). Returns the size of the output, or -1 if the block is too large or breaks any rule.
+  ;; Decodes [at, end) to [0, limit), counted from 2048. Returns the size of the output, or -1 if the block is too large or
+  ;; breaks any rule.
   (func (export "decode") (param $at i32) (param $end i32) (param $limit i32) (param $matchAtMax i32) (result i32)
     (local $to i32) (local $token i32) (local $length i32) (local $byte i32) (local $distance i32) (local $copied i32)
     (local $matchAt i32) (local $matchEnd i32)
@@ -24,13 +25,13 @@
             (br_if $more (i32.eq (local.get $byte) (i32.const 255))))))
         (if (i32.gt_u (local.get $length) (i32.sub (local.get $end) (local.get $at))) (then (return (i32.const -1))))
         (if (i32.gt_u (local.get $length) (i32.sub (local.get $limit) (local.get $to))) (then (return (i32.const -1))))
-        (v128.store (local.get $to) (v128.load (local.get $at)))
-        (v128.store offset=16 (local.get $to) (v128.load offset=16 (local.get $at)))
+        (v128.store offset=2048 (local.get $to) (v128.load (local.get $at)))
+        (v128.store offset=2064 (local.get $to) (v128.load offset=16 (local.get $at)))
         (if (i32.gt_u (local.get $length) (i32.const 32))
           (then
             (local.set $copied (i32.const 32))
             (loop $copy
-              (v128.store (i32.add (local.get $to) (local.get $copied)) (v128.load (i32.add (local.get $at) (local.get $copied))))
+              (v128.store offset=2048 (i32.add (local.get $to) (local.get $copied)) (v128.load (i32.add (local.get $at) (local.get $copied))))
               (local.set $copied (i32.add (local.get $copied) (i32.const 16)))
               (br_if $copy (i32.lt_u (local.get $copied) (local.get $length))))))
         (local.set $at (i32.add (local.get $at) (local.get $length)))
@@ -59,13 +60,13 @@
         (block $far
           (loop $near
             (br_if $far (i32.ge_u (local.get $distance) (i32.const 16)))
-            (v128.store (local.get $to) (v128.load (i32.sub (local.get $to) (local.get $distance))))
+            (v128.store offset=2048 (local.get $to) (v128.load offset=2048 (i32.sub (local.get $to) (local.get $distance))))
             (local.set $to (i32.add (local.get $to) (local.get $distance)))
             (local.set $distance (i32.shl (local.get $distance) (i32.const 1)))
             (br $near)))
         (loop $copy
-          (v128.store (local.get $to) (v128.load (i32.sub (local.get $to) (local.get $distance))))
-          (v128.store offset=16 (local.get $to) (v128.load offset=16 (i32.sub (local.get $to) (local.get $distance))))
+          (v128.store offset=2048 (local.get $to) (v128.load offset=2048 (i32.sub (local.get $to) (local.get $distance))))
+          (v128.store offset=2064 (local.get $to) (v128.load offset=2064 (i32.sub (local.get $to) (local.get $distance))))
           (local.set $to (i32.add (local.get $to) (i32.const 32)))
           (br_if $copy (i32.lt_u (local.get $to) (local.get $matchEnd))))
         (local.set $to (local.get $matchEnd))
