@@ -78,6 +78,15 @@ test('bursts that are too short for a trial do not pay for one each', () => {
   assert.ok(share < 0.05, `${share} of the time`);
 });
 
+test('a sustained load after any number of short bursts gets its trial within seconds', () => {
+  for (let bursts = 1; bursts <= 30; bursts++) {
+    const { clock, changes, load } = newPolicy();
+    for (let burst = 0; burst < bursts; burst++, clock.advance(5000)) load(3, 60, 100);
+    load(7, 60, 100);
+    assert.deepEqual(changes, [true], `after ${bursts} bursts`);
+  }
+});
+
 test('when the load becomes light, batches go through the write-ahead log again', () => {
   const { policy, changes, load } = newPolicy();
   load(200, 60, 100);

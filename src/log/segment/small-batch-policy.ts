@@ -13,6 +13,8 @@ const INTERVAL_GROWTH = 4;
 /** If both ways were about as fast, a small change of the load can reverse the result. */
 const CLOSE_RATIO = 0.8;
 const CLOSE_INTERVAL_WINDOWS_MAX = 60;
+/** After a pause has cut a trial short, a load that lasts this many windows longer than that one gets the next. */
+const OUTLASTING_WINDOWS = 2;
 /** Direct writes cost more CPU and latency, so they must be this much faster to be chosen. */
 const GAIN_MIN = 1.1;
 /** Below this share of its last measured throughput, the write-ahead log can take the load again. */
@@ -38,6 +40,10 @@ export class SmallBatchPolicy {
   #intervalWindows = INTERVAL_WINDOWS_MIN;
   /** Windows until the current trial ends, or the next one begins. */
   #windowsLeft = INTERVAL_WINDOWS_MIN;
+  /** Windows since the heavy load began. */
+  #loadWindows = 0;
+  /** The length of the longest load that has ended within a trial, since the last complete one. */
+  #cutAtWindows: number | undefined;
   /** Bytes per second in the latest windows. */
   #rates: number[] = [];
   #directRate = 0;
@@ -79,6 +85,7 @@ export class SmallBatchPolicy {
     }
     this.#rates = [...this.#rates, rate].slice(-MEASURED_WINDOWS);
     this.#windowsLeft--;
+    this.#loadWindows++;
     if (this.#rates.length < MEASURED_WINDOWS) return;
     const meanRate = this.#rates.reduce((sum, each) => sum + each) / MEASURED_WINDOWS;
     if (this.isDirect) this.#directRate = meanRate;
@@ -87,16 +94,25 @@ export class SmallBatchPolicy {
       const gainMin = this.#prefersDirect ? 1 : GAIN_MIN;
       if (this.#windowsLeft <= 0) this.#choose(this.#directRate > gainMin * this.#walRate, true);
     } else if (this.#prefersDirect && meanRate < LIGHT_LOAD_SHARE * this.#walRate) this.#choose(false);
-    else if (this.#windowsLeft <= 0) {
+    else if (this.#windowsLeft <= 0 || this.#outlastsBursts) {
       this.#isTrial = true;
       this.#windowsLeft = SETTLING_WINDOWS + MEASURED_WINDOWS;
     }
   }
 
+  get #outlastsBursts(): boolean {
+    return this.#cutAtWindows !== undefined && this.#loadWindows >= this.#cutAtWindows + OUTLASTING_WINDOWS;
+  }
+
   /** Gives up the measurement. A trial counts as lost, or short bursts would pay for one each. */
   #measureAgain(): void {
     this.#rates = [];
-    if (this.#isTrial) this.#choose(this.#prefersDirect);
+    if (this.#isTrial) {
+      const longest = Math.max(this.#loadWindows, this.#cutAtWindows ?? 0);
+      this.#choose(this.#prefersDirect);
+      this.#cutAtWindows = longest;
+    }
+    this.#loadWindows = 0;
     this.#windowsLeft = Math.max(this.#windowsLeft, SETTLING_WINDOWS + MEASURED_WINDOWS);
   }
 
@@ -112,6 +128,7 @@ export class SmallBatchPolicy {
     this.#windowsLeft = this.#intervalWindows;
     this.#prefersDirect = isDirect;
     this.#isTrial = false;
+    this.#cutAtWindows = undefined;
     if (hasChanged) this.#options.onChanged(isDirect, this.#directRate, this.#walRate);
   }
 }
