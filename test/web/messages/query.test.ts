@@ -3,7 +3,7 @@ import { after, before, it } from 'node:test';
 import { sendRecords } from '../../../src/client/index.ts';
 import { messagesModule } from '../../../src/web/messages/index.ts';
 import { searchModule } from '../../../src/web/search/index.ts';
-import { queryCondition } from '../../../ui/src/pages/topic/messages/conditions.ts';
+import { queryCondition, valueCondition } from '../../../ui/src/pages/topic/messages/conditions.ts';
 import { kindOf } from '../../../ui/src/query/syntax.ts';
 import { startWeb, type TestWeb } from '../host/support/web.ts';
 
@@ -18,7 +18,7 @@ const VALUES = [
 let web: TestWeb;
 before(async () => {
   web = await startWeb([messagesModule, searchModule], {
-    topics: ['orders', 'numbers', 'codes', { name: 'long', partitions: 2 }],
+    topics: ['orders', 'numbers', 'codes', 'padded', { name: 'long', partitions: 2 }],
   });
   const records = VALUES.map((value, index) => ({ value: Buffer.from(value), timestamp: 1_700_000_000_000 + index }));
   await sendRecords(web.services.kafka, { topic: 'orders', partition: 0 }, records);
@@ -75,6 +75,31 @@ it('runs a comparison as a query in Find, which does not take "007" for 7', asyn
   assert.equal(kindOf(text), 'q');
   assert.equal((await read({ query: text }, 'codes')).body.records.length, 2);
   assert.equal((await read({ filter: text }, 'codes')).body.records.length, 3, 'JavaScript stays as it is');
+});
+
+it('takes a text with leading zeros for no number', async () => {
+  const codes = ['7', '"7"', '"007"', '"007 x"', '-7.5', '"-07.5"', '"-0745"', '["007"]', '[7]'];
+  const records = codes.map((code) => ({ value: Buffer.from(`{"code":${code},"in":{"deep":${code}}}`) }));
+  await sendRecords(web.services.kafka, { topic: 'padded', partition: 0 }, records);
+  const offsetsOf = async (query: Record<string, string>): Promise<number[]> =>
+    (await read(query, 'padded')).body.records.map(({ offset }: { offset: number }) => offset);
+  for (const [text, expected] of [
+    ['code == "007"', [2, 7]],
+    ["value.code === '007'", [2, 7]],
+    ['code="007" offset < 5', [2]],
+    ['code != "007"', [0, 1, 3, 4, 5, 6, 8]],
+    ['"deep": "007",', [2, 7]],
+    ['(code == "-07.5" || code == "7")', [0, 1, 5, 8]],
+    ['code == 007', [0, 2, 7, 8]],
+    ['offset == "007"', [7]],
+  ] as const) {
+    assert.equal(kindOf(text), 'q', text);
+    assert.deepEqual(await offsetsOf({ query: text }), expected, text);
+    const body = { query: { chronik_query: { query: text } } };
+    const { hits } = (await web.request('/padded/_search', { method: 'POST', body })).body.hits;
+    assert.deepEqual(hits.map(({ _source }: { _source: { offset: number } }) => _source.offset).sort(), expected, text);
+  }
+  assert.deepEqual(await offsetsOf({ filter: valueCondition(['code'], '"007"') }), [2], 'a click on the value');
 });
 
 it('reads only the times, offsets and partitions that a query allows, as Search does', async () => {

@@ -9,7 +9,7 @@ import {
 import { DOUBLE, NAME, RANGE, translate } from '../../../src/web/search/query/comparisons.ts';
 
 export { type FindKind, isLikelyText, withoutStrings } from '../../../src/web/search/advice/input-kinds.ts';
-export { escapeName, translate } from '../../../src/web/search/query/comparisons.ts';
+export { escapeName, isPaddedText, translate } from '../../../src/web/search/query/comparisons.ts';
 
 /** A field and a literal. `length` is a property in JavaScript, but not in a query. */
 const COMPARISON = new RegExp(
@@ -42,7 +42,7 @@ function isWords(text: string): boolean {
 export function kindOf(text: string, isSearchable = false): FindKind {
   if (isOnlyScript(text)) return 'filter';
   const { query, isOnlyQuery } = translate(text);
-  const rest = query.replace(new RegExp(String.raw`\\.|${DOUBLE}|${RANGE}`, 'g'), 'x');
+  const rest = query.replace(new RegExp(String.raw`\\.|${DOUBLE}|${RANGE}|\{1\}(?=/)`, 'g'), 'x');
   const hasOperator = /(?:^|[\s(])(?:AND|OR|NOT)[\s(]/.test(rest);
   const code = withoutStrings(text);
   // Input that can be both runs as a query, so that Find and Search return the same records.

@@ -97,13 +97,21 @@ export function escapeName(name: string): string {
 function equality(field: string, operand: string, isNegated = false): string {
   if (operand === 'null' || operand === 'undefined') return isNegated ? `_exists_:${field}` : `(NOT _exists_:${field})`;
   const whole = LOCATION.test(field) || field.endsWith('.keyword') ? field : `${field}.keyword`;
-  const value = isQuoted(operand) ? requote(operand) : quote(operand);
+  const value = isPaddedText(operand) && !LOCATION.test(field) ? onlyText(operand) : phrase(operand);
   // After a colon, a time stands for its whole second or minute.
   const isInstant = /^[_@]?timestamp$/.test(field) && /^"\d{4}-\d\d-\d\d[T ]\d\d:\d\d/.test(value);
   const clause = `${whole}:${isInstant ? `[${value} TO ${value}]` : value}`;
   return isNegated ? `(NOT ${clause})` : clause;
 }
 
+/** Whether a literal is a text such as `"007"`. No record writes a number like that, so it does not stand for one. */
+export function isPaddedText(literal: string): boolean {
+  return /^(["'])-?0\d+(?:\.\d+)?(?:e[+-]?\d+)?\1$/i.test(literal);
+}
+
+/** A phrase would be read as a number too, unlike a regular expression. `{1}` tells that from a path. */
+const onlyText = (literal: string): string => `/${literal.slice(1, -1).replace(/[.+]/g, '\\$&')}{1}/`;
+const phrase = (operand: string): string => (isQuoted(operand) ? requote(operand) : quote(operand));
 const isQuoted = (text: string): boolean => /^["']/.test(text);
 const quote = (text: string): string => `"${text.replace(/["\\]/g, '\\$&')}"`;
 

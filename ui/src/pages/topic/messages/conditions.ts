@@ -1,4 +1,4 @@
-import { escapeName, type FindKind, withoutStrings } from '../../../query/syntax.ts';
+import { escapeName, type FindKind, isPaddedText, withoutStrings } from '../../../query/syntax.ts';
 
 /** Filters that a click on a value makes. `literal` is the value as JSON, which JavaScript takes as it is. */
 
@@ -17,7 +17,8 @@ export function valueCondition(path: readonly (string | number)[], literal: stri
       code += isName ? `${isBelow ? '?.' : '.'}${part}` : `${isBelow ? '?.' : ''}[${JSON.stringify(part)}]`;
     }
   }
-  return `${code} == ${literal}${end}`;
+  // With ==, JavaScript takes "007" for 7.
+  return `${code} ${isPaddedText(literal) ? '===' : '=='} ${literal}${end}`;
 }
 
 export function headerCondition(name: string, value: string | null): string {
