@@ -7,11 +7,13 @@ import {
   commitOffsets,
   committedOffsets,
   createTopics,
+  deleteRecordsBefore,
   deleteTopics,
   existingTopics,
   Fetcher,
   KafkaClient,
   KafkaError,
+  planRecordDeletion,
   redriveDeadLetters,
   sendBatch,
   sendRecords,
@@ -52,8 +54,14 @@ function letterHeaders(fields: Record<string, string | number>) {
 const letterOf = (topic: string, offset: number, topicId?: string) =>
   letterHeaders({ topic, partition: 0, offset, ...(topicId !== undefined && { 'topic.id': topicId }) });
 
-const redrive = (topic: string) =>
-  redriveDeadLetters(kafka, { topic, memory: `${topic}.redrive`, accepts: () => true, isDryRun: false });
+const redrive = (topic: string, sendsUnchecked = true) =>
+  redriveDeadLetters(kafka, {
+    topic,
+    memory: `${topic}.redrive`,
+    accepts: () => true,
+    isDryRun: false,
+    sendsUnchecked,
+  });
 
 async function values(topic: string): Promise<string[]> {
   const fetched = await new Fetcher(kafka).read({ topic, partition: 0, offset: 0 }, { maxBytes: 1e6, maxWaitMs: 0 });
@@ -79,6 +87,32 @@ test('neither aborted dead letters nor aborted originals are sent back', async (
   await redrive('a.dead');
   assert.deepEqual(await values('a'), ['later', 'committed letter']);
 });
+
+for (const source of ['dlq', 'connect']) {
+  test(`the copy of an aborted record stays in its letter, also once the original is deleted: ${source}`, async (t) => {
+    const [topic, dead] = [`aborted-${source}`, `aborted-${source}.dead`];
+    await Promise.all([create(topic), create(dead)]);
+    const headers = (offset: number) =>
+      letterOf(topic, offset).map(({ key, value }) => ({ key: key.replace('dlq', source), value }));
+    const producer = await TransactionalClient.start(chronik.port, topic, 2);
+    t.after(() => producer.close());
+    await send(topic, 'committed');
+    await producer.produce(topic, 0, 'aborted');
+    await producer.end(false);
+    await send(topic, 'later');
+    await eventually(async () => (await values(topic)).length === 2, 'the marker');
+    await send(dead, 'aborted', headers(1));
+    await send(dead, 'committed', headers(0));
+    assert.deepEqual(await redrive(dead, false), [{ origin: topic, sent: 1, lost: 0 }]);
+    assert.deepEqual(await values(topic), ['committed', 'later', 'committed']);
+
+    await send(dead, 'aborted', headers(1));
+    await deleteRecordsBefore(kafka, await planRecordDeletion(kafka, [{ topic, partition: 0 }], 'all'));
+    await assert.rejects(redrive(dead, false), /dead letter at offset 2 .* may be of an aborted transaction/);
+    // The refusal has not skipped the letter.
+    assert.deepEqual(await redrive(dead, true), [{ origin: topic, sent: 1, lost: 0 }]);
+  });
+}
 
 test('a record of a later topic of the same name is not taken for the original', async () => {
   const id = await create('b');

@@ -39,9 +39,15 @@ export async function originalsOf(
   const originals = new Map<string, Originals>();
   for (const [key, mine] of Map.groupBy(letters, ({ origin }) => partitionKey(origin))) {
     const { origin } = mine[0]!;
-    // Only share groups write letters without the complete record.
-    const offsets = new Set(mine.flatMap(({ source, offset }) => (source === 'share-group' ? [offset] : [])));
-    if (await exists(client, origin)) originals.set(key, await recordsAt(client, fetcher, origin, offsets, budget));
+    if (!(await exists(client, origin))) continue;
+    const offsets = new Set(mine.map(({ offset }) => offset));
+    const found = await recordsAt(client, fetcher, origin, offsets, budget).catch((error: unknown) => {
+      // Only share groups write letters without the complete record. The others can be sent unchecked.
+      const isDenied = error instanceof KafkaError && error.is(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+      if (!isDenied || mine.some(({ source }) => source === 'share-group')) throw error;
+      return new Map<number, Original>();
+    });
+    originals.set(key, found);
     if (budget.bytes < 0) break;
   }
   return originals;
@@ -66,29 +72,35 @@ function exists(client: KafkaClient, { topic, partition }: TopicPartition): Prom
   });
 }
 
-/** Builds the records to send for dead letters from one partition, in order. */
+/**
+ * Builds the records to send for dead letters from one partition, in order. `unchecked`: the letters that are among them
+ * although no original shows that their record was committed.
+ */
 export function recordsToSend(
   letters: readonly DeadLetter[],
   originals: Originals,
-): { readonly inputs: Input[]; readonly lost: number; readonly copies: number } {
+): { readonly inputs: Input[]; readonly lost: number; readonly unchecked: readonly DeadLetter[] } {
   const timestamp = Date.now();
   const inputs: Input[] = [];
   let lost = 0;
-  let copies = 0;
+  const unchecked: DeadLetter[] = [];
   for (const letter of letters) {
-    const found = letter.source === 'share-group' ? originals.get(letter.offset) : undefined;
+    const found = originals.get(letter.offset);
     const original = found !== undefined && isOriginalOf(letter, found) ? found : undefined;
-    // A share group with read_uncommitted also gets records of aborted transactions. They must stay invisible.
+    // A consumer with read_uncommitted also gets records of aborted transactions. They must stay invisible.
     if (original?.isAborted === true) continue;
-    const content = original?.record ?? copyIn(letter);
-    if (content !== undefined && original === undefined && letter.source === 'share-group') copies++;
+    const isShared = letter.source === 'share-group';
+    const content = (isShared ? original?.record : undefined) ?? copyIn(letter);
+    // Spring may have serialized the record anew, so its copy need not equal the original.
+    const isChecked = isShared ? original !== undefined : found?.isAborted === false;
+    if (content !== undefined && !isChecked) unchecked.push(letter);
     if (content === undefined) lost++;
     else {
       const { key, value, headers } = content;
       inputs.push({ key, value, headers, timestamp, letterOffset: letter.record.offset });
     }
   }
-  return { inputs, lost, copies };
+  return { inputs, lost, unchecked };
 }
 
 /** False if the letter comes from a deleted topic of the same name, where its offset meant another record. */

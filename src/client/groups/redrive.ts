@@ -35,6 +35,8 @@ interface RedriveOptions {
   readonly topic: string;
   /** Also sends dead letters that an earlier run has sent. */
   readonly isAgain?: boolean;
+  /** Also sends the copies in dead letters whose originals are gone, and may have been aborted. */
+  readonly sendsUnchecked?: boolean;
   readonly isDryRun: boolean;
   /** Called with the number of records rebuilt from a share group's dead letters, which lack the original headers. */
   readonly onCopies?: (count: number) => void;
@@ -50,9 +52,9 @@ export interface Redriven {
 }
 
 /**
- * Sends dead letters back to their original partitions: the original records, or their copies if the originals are
- * deleted. After an error, the progress until then is committed, and the message tells of it. Records that their topic
- * refuses are skipped, and cause an error at the end.
+ * Sends dead letters back to their original partitions: the original records, or with `sendsUnchecked` their copies if
+ * the originals are deleted. After an error, the progress until then is committed, and the message tells of it.
+ * Records that their topic refuses are skipped, and cause an error at the end.
  */
 export function redriveDeadLetters(client: KafkaClient, options: RedriveOptions & Selection): Promise<Redriven[]> {
   return redriveSelections(client, options, [options]);
@@ -204,9 +206,11 @@ class Redrive {
     originals: Originals | undefined,
   ): Promise<void> {
     const { origin } = letters[0]!;
-    const { inputs, lost, copies } =
-      originals === undefined ? { inputs: [], lost: letters.length, copies: 0 } : recordsToSend(letters, originals);
-    const { isDryRun, onCopies } = this.#options;
+    const { inputs, lost, unchecked } =
+      originals === undefined ? { inputs: [], lost: letters.length, unchecked: [] } : recordsToSend(letters, originals);
+    const { isDryRun, onCopies, sendsUnchecked } = this.#options;
+    if (unchecked.length > 0 && sendsUnchecked !== true) throw uncheckedError(from, unchecked[0]!);
+    const copies = unchecked.filter(({ source }) => source === 'share-group').length;
     const refused = isDryRun ? new Map<Input, string>() : await sendValidRecords(this.#client, origin, inputs);
     this.#refusedCount += refused.size;
     for (const [{ letterOffset }, reason] of refused)
@@ -216,6 +220,13 @@ class Redrive {
     const sent = before.sent + inputs.length - refused.size;
     this.counts.set(origin.topic, { origin: origin.topic, sent, lost: before.lost + lost });
   }
+}
+
+function uncheckedError(from: TopicPartition, { origin, record }: DeadLetter): KafkaError {
+  return new ExplainedError(
+    ErrorCode.INVALID_RECORD,
+    `the original of the dead letter at offset ${record.offset} of ${from.topic}-${from.partition} is gone or may not be read, so its copy may be of an aborted transaction. If ${origin.topic} has no transactions, or was read with read_committed, send unchecked copies too (--unchecked, unchecked=true)`,
+  );
 }
 
 /** Divides letters where their original partition changes. */

@@ -43,8 +43,9 @@ test('dead letters of share groups, Spring and Connect go back once, as they wer
   const redrive = async (query: string) =>
     (await web.request(`/_api/topics/dead/redrive${query}`, { method: 'POST' })).body;
   const effects = ['1 record sent to orders', '2 records sent to payments'];
-  assert.deepEqual(await redrive('?dryRun=true'), { effects, warnings: [] });
-  assert.deepEqual(await redrive(''), { effects, warnings: [] });
+  assert.match((await redrive('?dryRun=true')).error, /offset 1 of dead-0 is gone.*unchecked=true/);
+  assert.deepEqual(await redrive('?dryRun=true&unchecked=true'), { effects, warnings: [] });
+  assert.deepEqual(await redrive('?unchecked=true'), { effects, warnings: [] });
   assert.deepEqual(await redrive(''), { effects: [], warnings: [] }, 'each is sent back once');
 
   const read = async (topic: string) => (await web.request(`/_api/topics/${topic}/records?order=oldest`)).body.records;
@@ -84,7 +85,7 @@ test('a redrive is refused while another one sends the letters of the topic', as
       headers: headers('__connect.errors.', { topic: 'payments', partition: '0', offset: '9' }),
     },
   ]);
-  const redrive = (query = '') => web.request(`/_api/topics/busy/redrive${query}`, { method: 'POST' });
+  const redrive = (query = '') => web.request(`/_api/topics/busy/redrive?unchecked=true${query}`, { method: 'POST' });
   const [began, mayGoOn] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
   const { coordinator } = KafkaClient.prototype;
   const { mock } = t.mock.method(web.services.kafka, 'coordinator');
@@ -95,7 +96,7 @@ test('a redrive is refused while another one sends the letters of the topic', as
   });
   const first = redrive();
   await began.promise;
-  const statuses = [(await redrive()).status, (await redrive('?dryRun=true')).status];
+  const statuses = [(await redrive()).status, (await redrive('&dryRun=true')).status];
   mayGoOn.resolve();
   assert.deepEqual(statuses, [409, 200]);
   assert.deepEqual((await first).body.effects, ['1 record sent to payments']);
@@ -110,11 +111,12 @@ test('a redrive is refused if a share group and other letters would share their 
         headers: headers(prefix, { topic: 'payments', partition: '0', offset: '99', group: 'namesake' }),
       },
     ]);
-  const redrive = (query = '') => web.request(`/_api/topics/namesake/redrive${query}`, { method: 'POST' });
+  const redrive = (query = '') =>
+    web.request(`/_api/topics/namesake/redrive?unchecked=true${query}`, { method: 'POST' });
   await send('__dlq.errors.');
-  assert.equal((await redrive('?dryRun=true')).status, 200, 'the name alone does no harm');
+  assert.equal((await redrive('&dryRun=true')).status, 200, 'the name alone does no harm');
   await send('__connect.errors.');
-  for (const query of ['?dryRun=true', '']) {
+  for (const query of ['&dryRun=true', '']) {
     const { status, body } = await redrive(query);
     assert.equal(status, 409);
     assert.match(body.error, /chronik share-group redrive namesake/);

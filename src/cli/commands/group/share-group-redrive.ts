@@ -9,6 +9,7 @@ const TOPIC_SETTING = 'errors.deadletterqueue.topic.name';
 interface RedriveOptions extends GlobalOptions {
   readonly from?: string;
   readonly again?: boolean;
+  readonly unchecked?: boolean;
   readonly dryRun?: boolean;
 }
 
@@ -22,6 +23,7 @@ export async function redrive(name: string, options: RedriveOptions): Promise<vo
       memory: `${name}.redrive`,
       accepts: (letter) => letter.source === 'share-group' && letter.name === name,
       isAgain: options.again === true,
+      sendsUnchecked: options.unchecked === true,
       isDryRun: options.dryRun === true,
       onCopies: (count) => {
         copies += count;

@@ -58,12 +58,13 @@ Examples:
     .description('send the dead letters of a share group back to the topics that they come from')
     .option('--from <topic>', 'the topic with the dead letters; as the settings of the group say if not given')
     .option('--again', 'also those that were sent back before')
+    .option('--unchecked', 'also copies whose originals are gone, and may have been aborted')
     .option('--dry-run', 'only count them')
     .addHelpText(
       'after',
       `
 The original records are sent to their partitions once more, so every group that reads the topic gets them. If an original is deleted
-already, the copy in the dead letter is sent (errors.deadletterqueue.copy.record.enable).
+already, --unchecked sends the copy in the dead letter (errors.deadletterqueue.copy.record.enable).
 
 Examples:
   chronik share-group redrive jobs --dry-run

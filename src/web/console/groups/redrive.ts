@@ -5,11 +5,16 @@ import { chronikCommand, counted, type Preview } from '../preview.ts';
 
 const TOPIC_SETTING = 'errors.deadletterqueue.topic.name';
 
+export interface RedriveQuery {
+  readonly dryRun: boolean;
+  readonly unchecked: boolean;
+}
+
 /** Sends a share group's dead letters back to their original partitions, or previews that. */
 export async function redriveGroup(
   { kafka, node }: WebServices,
   group: string,
-  isDryRun: boolean,
+  { dryRun: isDryRun, unchecked }: RedriveQuery,
   signal: AbortSignal,
 ): Promise<Preview> {
   const resource = { resourceType: ResourceType.Group, resourceName: group };
@@ -23,6 +28,7 @@ export async function redriveGroup(
     memory: `${group}.redrive`,
     accepts: ({ source, name }) => source === 'share-group' && name === group,
     isDryRun,
+    sendsUnchecked: unchecked,
     signal,
   });
   return {
@@ -36,7 +42,7 @@ export async function redriveGroup(
             `${counted(lost, 'record')} of ${origin} cannot be sent: their partition no longer exists, or the dead letters have no copy and the originals are deleted, or in a topic that has a new id after a restore or a move by a link`,
         ),
     ],
-    command: chronikCommand(node.facts, 'share-group', 'redrive', group),
+    command: chronikCommand(node.facts, 'share-group', 'redrive', group, ...(unchecked ? ['--unchecked'] : [])),
   };
 }
 

@@ -9,7 +9,7 @@ import { describeGroup, lagChart } from './describe-group.ts';
 import { LagSampler } from './lag-sampler.ts';
 import { type GroupsQuery, groupListOf } from './list-groups.ts';
 import { type OffsetChange, offsetChangeSchema } from './offset-plan.ts';
-import { redriveGroup } from './redrive.ts';
+import { type RedriveQuery, redriveGroup } from './redrive.ts';
 import { UnreadAge } from './unread-age.ts';
 
 interface Params {
@@ -137,7 +137,7 @@ export function groupRoutes(app: FastifyInstance): void {
     },
   );
 
-  app.post<{ Params: Params; Querystring: DryRun }>(
+  app.post<{ Params: Params; Querystring: RedriveQuery }>(
     '/_api/groups/:group/redrive',
     {
       config: change,
@@ -145,11 +145,20 @@ export function groupRoutes(app: FastifyInstance): void {
         tags,
         summary: 'Send the dead letters of a share group back to the topics where they come from',
         params,
-        querystring: dryRunQuery,
+        querystring: {
+          type: 'object',
+          properties: {
+            dryRun,
+            unchecked: {
+              type: 'boolean',
+              default: false,
+              description: 'also sends copies whose originals are gone, and may have been aborted',
+            },
+          },
+        },
       },
     },
-    ({ params: { group }, query, services }, reply) =>
-      redriveGroup(services, group, query.dryRun, disconnectSignal(reply)),
+    ({ params: { group }, query, services }, reply) => redriveGroup(services, group, query, disconnectSignal(reply)),
   );
 
   app.delete<{ Params: Params & { readonly member: string }; Querystring: DryRun }>(

@@ -12,7 +12,7 @@ import { topicParams } from './record-query.ts';
 
 /** Sends dead letters back to where they come from. */
 export function redriveRoutes(app: FastifyInstance): void {
-  app.post<{ Params: { topic: string }; Querystring: { dryRun: boolean } }>(
+  app.post<{ Params: { topic: string }; Querystring: { dryRun: boolean; unchecked: boolean } }>(
     '/_api/topics/:topic/redrive',
     {
       config: { access: 'change' },
@@ -24,7 +24,14 @@ export function redriveRoutes(app: FastifyInstance): void {
         params: topicParams,
         querystring: {
           type: 'object',
-          properties: { dryRun: { type: 'boolean', default: false, description: 'only says what would happen' } },
+          properties: {
+            dryRun: { type: 'boolean', default: false, description: 'only says what would happen' },
+            unchecked: {
+              type: 'boolean',
+              default: false,
+              description: 'also sends copies whose originals are gone, and may have been aborted',
+            },
+          },
         },
         response: {
           200: {
@@ -37,8 +44,8 @@ export function redriveRoutes(app: FastifyInstance): void {
         },
       },
     },
-    async ({ params: { topic }, query: { dryRun: isDryRun }, services: { kafka } }, reply) => {
-      return describe(await redriveAll(kafka, topic, isDryRun, disconnectSignal(reply)));
+    async ({ params: { topic }, query, services: { kafka } }, reply) => {
+      return describe(await redriveAll(kafka, topic, query, disconnectSignal(reply)));
     },
   );
 }
@@ -47,7 +54,7 @@ export function redriveRoutes(app: FastifyInstance): void {
 async function redriveAll(
   kafka: KafkaClient,
   topic: string,
-  isDryRun: boolean,
+  { dryRun: isDryRun, unchecked }: { readonly dryRun: boolean; readonly unchecked: boolean },
   signal: AbortSignal,
 ): Promise<Redriven[]> {
   const groups = new Set<string>();
@@ -69,7 +76,7 @@ async function redriveAll(
     accepts: ({ source, name }: DeadLetter) => source === 'share-group' && name === group,
   }));
   if (hasOthers) selections.push({ memory: `${topic}.redrive`, accepts: ({ source }) => source !== 'share-group' });
-  return redriveSelections(kafka, { ...common, isDryRun }, selections);
+  return redriveSelections(kafka, { ...common, isDryRun, sendsUnchecked: unchecked }, selections);
 }
 
 function describe(redriven: readonly Redriven[]): { readonly effects: string[]; readonly warnings: string[] } {

@@ -1,4 +1,5 @@
-import { ChangeDialog } from '../../components/index.ts';
+import { useState } from 'preact/hooks';
+import { ChangeDialog, Checkbox } from '../../components/index.ts';
 import type { Member } from './types.ts';
 
 interface ChangeProps {
@@ -55,16 +56,23 @@ export function RemoveMember({ group, member, onClose, onDone }: ChangeProps & {
 }
 
 export function Redrive({ group, onClose, onDone }: ChangeProps) {
+  const [unchecked, setUnchecked] = useState(false);
   return (
     <ChangeDialog
       title="Send dead letters back"
       method="POST"
-      path={`${pathOf(group)}/redrive`}
+      path={`${pathOf(group)}/redrive?unchecked=${unchecked}`}
       body={{}}
       action="Send back"
       done="The dead letters were sent back"
       onClose={onClose}
       onDone={onDone}
-    />
+    >
+      <Checkbox
+        label="Also send unchecked copies, whose originals are gone"
+        checked={unchecked}
+        onChange={setUnchecked}
+      />
+    </ChangeDialog>
   );
 }

@@ -1,4 +1,5 @@
-import { ChangeDialog } from '../../../components/index.ts';
+import { useState } from 'preact/hooks';
+import { ChangeDialog, Checkbox } from '../../../components/index.ts';
 import { type RecordRow, topicPath } from './types.ts';
 
 /** Headers by which dead letters of share groups, Spring and Kafka Connect name their origin. */
@@ -10,11 +11,12 @@ export function isDeadLetter({ headers }: RecordRow): boolean {
 
 /** Sends dead letters back to where they come from. */
 export function RedriveDialog({ topic, onClose }: { topic: string; onClose: () => void }) {
+  const [unchecked, setUnchecked] = useState(false);
   return (
     <ChangeDialog
       title={`Send dead letters of ${topic} back`}
       method="POST"
-      path={`${topicPath(topic)}/redrive`}
+      path={`${topicPath(topic)}/redrive?unchecked=${unchecked}`}
       action="Send back"
       done="The dead letters are back in their topics"
       onClose={onClose}
@@ -22,6 +24,11 @@ export function RedriveDialog({ topic, onClose }: { topic: string; onClose: () =
       <p>
         Each record goes to the partition that it came from, as it was. It also stays here, but is not sent back twice.
       </p>
+      <Checkbox
+        label="Also send unchecked copies, whose originals are gone"
+        checked={unchecked}
+        onChange={setUnchecked}
+      />
     </ChangeDialog>
   );
 }
