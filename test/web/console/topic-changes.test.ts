@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { sendRecords } from '../../../src/client/index.ts';
 import { topicsModule } from '../../../src/web/console/index.ts';
+import { snapshotsOf } from '../../../src/web/console/snapshot/index.ts';
 import { startWeb, type TestWeb } from '../host/support/web.ts';
 
 let web: TestWeb;
@@ -95,4 +96,15 @@ test('a topic is deleted with its name, size and readers in the preview', async 
   assert.equal((await web.request('/_api/topics/fresh')).status, 200);
   assert.equal((await change('DELETE', '/_api/topics/fresh')).status, 200);
   assert.equal((await web.request('/_api/topics/fresh')).status, 404);
+});
+
+test('deleted records that are still on disk do not count towards the bytes written a second', async () => {
+  await change('POST', '/_api/topics', { name: 'shrunk', partitions: 1 });
+  await send('shrunk', 5_000);
+  await change('POST', '/_api/topics/shrunk/delete-records', { all: true });
+  await send('shrunk', 10);
+  await snapshotsOf(web.services).renew();
+  const { bytesPerSecond, messagesPerSecond } = await topicOf('shrunk');
+  const recordBytes = bytesPerSecond / messagesPerSecond;
+  assert.ok(recordBytes > 0 && recordBytes < 20, `${recordBytes} bytes a record`);
 });

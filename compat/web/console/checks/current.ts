@@ -30,6 +30,11 @@ async function deleted(stage: Stage): Promise<void> {
     await confirm('Delete records');
     await recordsOf(page).getByText('older').waitFor({ state: 'detached' });
     await recordsOf(page).getByText('newer').waitFor();
+    await begin('Delete records…');
+    await page.getByLabel('Which records').selectOption('all');
+    await confirm('Delete records');
+    // The server may have removed the file already.
+    await page.locator('.stats div', { hasText: /^On disk(?:0 B|.*, deleted)/ }).waitFor();
 
     const links = async (): Promise<number> => {
       await view.show('/schemas?filter=fleeting');

@@ -35,7 +35,7 @@ export async function deleteRecords(topic: string, options: DeleteRecordsOptions
     if (options.yes !== true) await confirm(`delete ${total} records of ${topic} for good?`);
     await deleteRecordsBefore(client, effective);
     if (options.output === 'json') show();
-    else note(`deleted ${total} records of ${topic}`);
+    else note(`deleted ${total} records of ${topic}; its size on disk shrinks later, a whole segment at a time`);
   });
 }
 

@@ -48,6 +48,7 @@ export async function takeSnapshot(
     silent: { groups: silent, disks: disks.silent },
     groupsGap: groupsGap(silent, topics.get(CONSUMER_OFFSETS)),
     rateOf: rates(topics, takenMs, before),
+    recordBytes: recordSizes(topics, before),
     readersOf: readers(groups),
   };
 }
@@ -156,6 +157,30 @@ function rates(
     }, 0);
     return (grown * 1_000) / elapsedMs;
   };
+}
+
+/** Goes by what was appended, because the size of a log includes deleted records until their segment is removed. */
+function recordSizes(
+  topics: ReadonlyMap<string, TopicSnapshot>,
+  before: ClusterSnapshot | undefined,
+): ClusterSnapshot['recordBytes'] {
+  const sizes = new Map<string, number>();
+  for (const topic of topics.values()) {
+    const earlier = before?.topics.get(topic.name);
+    if (earlier?.id !== topic.id) continue;
+    let [bytes, records] = [0, 0];
+    for (const [at, now] of topic.partitions.entries()) {
+      const then = earlier.partitions[at];
+      if (then?.sizeBytes == null || then.endOffset === null || then.leader !== now.leader) continue;
+      const [moreBytes, moreRecords] = [(now.sizeBytes ?? 0) - then.sizeBytes, (now.endOffset ?? 0) - then.endOffset];
+      if (moreBytes <= 0 || moreRecords <= 0) continue;
+      bytes += moreBytes;
+      records += moreRecords;
+    }
+    const size = records > 0 ? bytes / records : before!.recordBytes.get(topic.name);
+    if (size !== undefined) sizes.set(topic.name, size);
+  }
+  return sizes;
 }
 
 /** Distinguishes a recreated topic by its id. Internal topics have no id. */

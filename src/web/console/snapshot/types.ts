@@ -66,6 +66,8 @@ export interface ClusterSnapshot {
   readonly brokers: readonly BrokerSnapshot[];
   readonly topics: ReadonlyMap<string, TopicSnapshot>;
   readonly groups: ReadonlyMap<string, GroupSnapshot>;
+  /** By topic: the average size of the records that were last seen being appended. */
+  readonly recordBytes: ReadonlyMap<string, number>;
   /** Ids of the brokers that did not report their groups, or their disks. */
   readonly silent: { readonly groups: readonly number[]; readonly disks: readonly number[] };
   /** Why `groups` may lack some, as a sentence; undefined if it is complete. */

@@ -137,7 +137,7 @@ export async function deleteRecords(
   return {
     effects: [
       `Deletes ${counted(records, 'record')} in ${counted(effective.length, 'partition')} of ${topic.name}, for good. ${counted(Math.max(0, topic.records - records), 'record stays', 'records stay')}.`,
-      'The size shrinks a whole segment at a time, so it may stay the same for now.',
+      'They stay on disk until all records of their segment are deleted, and then for up to a few minutes.',
     ],
     warnings:
       unread.length === 0

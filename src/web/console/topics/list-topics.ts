@@ -103,6 +103,8 @@ function replicasOf({ partitions }: TopicSnapshot): number {
 function bytesPerSecond(topic: TopicSnapshot, snapshot: ClusterSnapshot): number | undefined {
   const rate = snapshot.rateOf(topic.name);
   if (rate === undefined || rate === 0) return rate;
+  const recordBytes = snapshot.recordBytes.get(topic.name);
+  if (recordBytes !== undefined) return rate * recordBytes;
   // Use the larger of the local and remote sizes, because the two parts may overlap by any amount.
   const sizeBytes = Math.max(topic.sizeBytes, topic.remoteSizeBytes ?? 0);
   return topic.records === 0 || !hasSize(topic) ? undefined : (rate * sizeBytes) / topic.records;

@@ -50,7 +50,7 @@ const columnsFor = (nodeId: number): readonly Column<PartitionRow>[] => [
     sort: 'messagesPerSecond',
     cell: ({ messagesPerSecond }) => formatRate(messagesPerSecond),
   },
-  { title: 'Size', isNumber: true, sort: 'sizeBytes', cell: ({ sizeBytes }) => formatBytes(sizeBytes) },
+  { title: 'On disk', isNumber: true, sort: 'sizeBytes', cell: ({ sizeBytes }) => formatBytes(sizeBytes) },
 ];
 
 /** One node and what it holds. */

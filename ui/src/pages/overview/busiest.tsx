@@ -25,7 +25,7 @@ const topicColumns: readonly Column<Topic>[] = [
       formatTotal(topic, 'messagesPerSecond', (rate) => (rate === null ? 'measuring…' : formatRate(rate))),
     isNumber: true,
   },
-  { title: 'Size', cell: (topic) => formatTotal(topic, 'sizeBytes', formatBytes), isNumber: true },
+  { title: 'On disk', cell: (topic) => formatTotal(topic, 'sizeBytes', formatBytes), isNumber: true },
 ];
 
 /** The busiest topics or, without traffic, those with the newest records. */

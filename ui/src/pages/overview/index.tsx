@@ -55,7 +55,7 @@ export default function OverviewPage() {
               ['Topics', <a href={href(['topics'])}>{formatCount(data.topics)}</a>],
               ['Partitions', formatCount(data.partitions)],
               ['Records', formatTotal(data, 'records')],
-              ['Size', formatTotal(data, 'sizeBytes', formatBytes)],
+              ['On disk', formatTotal(data, 'sizeBytes', formatBytes)],
               ...(data.remoteSizeBytes === null
                 ? []
                 : [['In the object store', formatTotal(data, 'remoteSizeBytes', formatBytes)] as const]),

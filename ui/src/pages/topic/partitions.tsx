@@ -78,7 +78,7 @@ const columnsFor = (topic: string, isTiered: boolean): readonly Column<Partition
     cell: (row) => formatCount(recordsOf(row)),
   },
   {
-    title: 'Size',
+    title: 'On disk',
     isNumber: true,
     sort: 'size',
     value: (row) => row.sizeBytes,

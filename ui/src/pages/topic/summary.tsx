@@ -6,7 +6,7 @@ import { type Loaded, useLoad } from '../../load.ts';
 import { href } from '../../navigation.ts';
 import { lagText } from '../group/words.tsx';
 import { retentionText } from '../topics/retention.ts';
-import { sizeText } from '../topics/size.ts';
+import { SizeOnDisk } from '../topics/size.tsx';
 import type { TopicRow } from '../topics/types.ts';
 import { ChangeSearchable, SearchIndex } from './search-index.tsx';
 
@@ -31,7 +31,7 @@ export function Summary({ name, topic: { data } }: { name: string; topic: Loaded
           ['Records/s', formatTotal(data, 'messagesPerSecond', formatRate)],
           ['Records', formatTotal(data, 'records')],
           ['Last record', <Age key="last" ms={data?.lastWriteMs} />],
-          ['Size', sizeText(data)],
+          ['On disk', <SizeOnDisk key="size" topic={data} />],
           ...(data?.remoteSizeBytes == null
             ? []
             : [['In store', formatTotal(data, 'remoteSizeBytes', formatBytes)] as const]),

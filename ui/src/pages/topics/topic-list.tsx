@@ -20,7 +20,7 @@ import { href, place, pushQuery, setQuery } from '../../navigation.ts';
 import { lagText } from '../group/words.tsx';
 import { CreateTopic } from './create-topic.tsx';
 import { retentionText } from './retention.ts';
-import { sizeText } from './size.ts';
+import { SizeOnDisk } from './size.tsx';
 import type { TopicRow } from './types.ts';
 
 const EVERY_MS = 4_000;
@@ -51,7 +51,7 @@ const columns: readonly Column<TopicRow>[] = [
     cell: (topic) => formatTotal(topic, 'bytesPerSecond', formatBytes),
   },
   { title: 'Records', sort: 'records', isNumber: true, isMinor: true, cell: (topic) => formatTotal(topic, 'records') },
-  { title: 'Size', sort: 'sizeBytes', isNumber: true, cell: sizeText },
+  { title: 'On disk', sort: 'sizeBytes', isNumber: true, cell: (topic) => <SizeOnDisk topic={topic} /> },
   {
     title: 'Partitions',
     sort: 'partitions',
