@@ -18,6 +18,7 @@ import { reportStep } from './cluster-report.ts';
 import { inheritedFindings, refuseOtherSource, refuseReplaced, unfinishedAttempts } from './earlier-restores.ts';
 import { Execution, type ExecutionOptions } from './execution.ts';
 import { interrupted } from './fill-log.ts';
+import { checkKeptSegments } from './kept-segments.ts';
 import { clockDifference, watchLiveness } from './liveness.ts';
 import { type ClusterPlan, planCluster } from './plan-cluster.ts';
 import { reserveNames } from './reserved-names.ts';
@@ -103,7 +104,12 @@ export class ClusterRestore {
       await recordAncestors(this.#options.controller, [source, store], owners, result.survey.lost.metadata);
       await this.#mark(clusterId, { state: 'done', lastPoint: (await pointIds(store, clusterId)).at(-1) });
     }
-    yield reportStep(result, inherited);
+    // Segments from another store were checked as they were copied.
+    const damage =
+      isSameStore && failures.length === 0
+        ? yield* checkKeptSegments(store, result.topics, reportStep(result, inherited).report, this.#options.signal)
+        : [];
+    yield reportStep(result, [...inherited, ...damage]);
     if (failures.length > 0) throw incomplete(failures);
   }
 

@@ -1,6 +1,6 @@
 import type { ClusterRestoreRequest, RestoreStep } from '../../cluster/index.ts';
 import { MetadataState } from '../../metadata/index.ts';
-import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts';
+import type { ObjectStore } from '../../object-store/index.ts';
 import { finding } from '../../recovery-points/index.ts';
 import { listClusters } from '../source/cluster-listing.ts';
 import { surveySource } from '../source/source-survey.ts';
@@ -9,9 +9,8 @@ import { reportStep } from './cluster-report.ts';
 import { inheritedFindings } from './earlier-restores.ts';
 import { planCluster } from './plan-cluster.ts';
 import { surveyClusters } from './survey.ts';
-import { type DamagedSegments, findDamaged } from './transfer.ts';
+import { checkSegments, type DamagedSegments } from './transfer.ts';
 
-const READS_AT_ONCE = 8;
 /** Each pass reads only the segments that are new since the one before. */
 const PASSES_MAX = 10;
 const NO_CLUSTER = 'drill';
@@ -55,23 +54,12 @@ export async function* drill(
         partitions.flatMap(({ log }) => (log === undefined ? [] : [...log.kept, ...log.appended])),
       )
       .filter(({ key }) => !intact.has(key));
-    for (let done = 0; done < unread.length; done += READS_AT_ONCE) {
+    // The next survey tells whether a missing segment was replaced or is lost.
+    for await (const done of checkSegments(store, unread, { intact, damaged }, signal))
       yield { message: `reading ${unread.length} segments`, done, total: unread.length, report: undefined };
-      const reads = unread.slice(done, done + READS_AT_ONCE).map(async (segment) => {
-        const [reason] = (await findDamaged(store, [segment], signal)).values();
-        if (reason === undefined) intact.add(segment.key);
-        else damaged.set(segment.key, reason);
-      });
-      await Promise.all(reads.map((read) => read.catch(unlessMissing)));
-    }
     const isRead = unread.every(({ key }) => intact.has(key));
     if (!isRead && pass < PASSES_MAX) continue;
     if (!isRead) findings.push(finding('failure', TOO_FAST));
     return yield { ...reportStep(plan, findings), message: `${intact.size} segments are intact; nothing was changed` };
   }
-}
-
-/** Ignores a missing segment: the next survey tells whether it was replaced or is lost. */
-function unlessMissing(error: unknown): void {
-  if (!(error instanceof ObjectStoreError && error.reason === 'missing')) throw error;
 }

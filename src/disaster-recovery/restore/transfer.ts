@@ -1,5 +1,5 @@
 import type { LogId } from '../../log/index.ts';
-import type { ObjectStore } from '../../object-store/index.ts';
+import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts';
 import {
   decodeSegmentIndex,
   partitionPrefix,
@@ -9,6 +9,7 @@ import {
 } from '../../tiering/index.ts';
 
 const READ_BYTES = 4_194_304;
+const READS_AT_ONCE = 8;
 
 /** Why segments are damaged, by their keys. */
 export type DamagedSegments = Map<string, string>;
@@ -53,6 +54,37 @@ export async function findDamaged(
     }
   }
   return damaged;
+}
+
+/** What a check of segments has found so far, by their keys. */
+export interface CheckedSegments {
+  readonly intact: Set<string>;
+  readonly damaged: DamagedSegments;
+}
+
+/**
+ * Reads several segments at a time, and yields how many are done before each round. A missing one is neither intact nor
+ * damaged, since a running cluster may have replaced it. Rejects with ObjectStoreError.
+ */
+export async function* checkSegments(
+  store: ObjectStore,
+  segments: readonly RemoteSegment[],
+  { intact, damaged }: CheckedSegments,
+  signal: AbortSignal,
+): AsyncIterable<number> {
+  for (let done = 0; done < segments.length; done += READS_AT_ONCE) {
+    yield done;
+    const reads = segments.slice(done, done + READS_AT_ONCE).map(async (segment) => {
+      const [reason] = (await findDamaged(store, [segment], signal)).values();
+      if (reason === undefined) intact.add(segment.key);
+      else damaged.set(segment.key, reason);
+    });
+    await Promise.all(reads.map((read) => read.catch(unlessMissing)));
+  }
+}
+
+function unlessMissing(error: unknown): void {
+  if (!(error instanceof ObjectStoreError && error.reason === 'missing')) throw error;
 }
 
 /** The bytes of a segment. Adds it to `found` before it throws because of damage. */

@@ -1,4 +1,4 @@
-import { newUuid, type Random } from '../../base/index.ts';
+import { listed, newUuid, type Random } from '../../base/index.ts';
 import type { RestoredPartition, RestoreStep, TopicRestoreRequest } from '../../cluster/index.ts';
 import { isClosedMark, isTrue, type LiveConfig, RESTORE_POINT } from '../../config/index.ts';
 import type { RemoteHead } from '../../log/index.ts';
@@ -26,6 +26,7 @@ import { type FillOptions, fillLog } from '../restore/fill-log.ts';
 import { type LogPlan, planLog } from '../restore/log-plan.ts';
 import type { TopicToFill } from '../restore/refill.ts';
 import { openTopic } from '../restore/restore-topic.ts';
+import { type CheckedSegments, checkSegments, type DamagedSegments } from '../restore/transfer.ts';
 import { askForWatermarks } from '../snapshots/watermark-reports.ts';
 import { RestoreError } from '../source/api-error.ts';
 import { listClusters } from '../source/cluster-listing.ts';
@@ -39,7 +40,7 @@ import { uploadedEnds } from './uploaded-ends.ts';
 /** Retention is disabled for the restored topic, since its records may be older than the source's retention. */
 const KEEPS_EVERYTHING = { 'cleanup.policy': 'delete', 'retention.ms': '-1', 'retention.bytes': '-1' };
 
-/** How often the restore of a partition is planned, if objects disappear meanwhile. */
+/** How often the restore of a partition is planned, if objects turn out to be damaged, or disappear meanwhile. */
 const ATTEMPTS_MAX = 10;
 
 export interface TopicCopyOptions extends FillOptions {
@@ -66,7 +67,8 @@ export async function* copyTopic(options: TopicCopyOptions): AsyncIterable<Resto
   const total = 2 * source.partitions.length + 1;
   // A damaged point costs no records here, since the leaders know their uploads too.
   const point = await readSourcePoint(store, metadata.clusterId, '', []);
-  let found = await findSource(options, source, point);
+  const checked: CheckedSegments = { intact: new Set(), damaged: new Map() };
+  let found = await findSource(options, source, point, checked.damaged);
   // Partitions that are planned from a later look may have transactions of which the others know nothing.
   const { watermarks: firstSeen } = found;
   if (found.stored.size === 0) {
@@ -85,6 +87,7 @@ export async function* copyTopic(options: TopicCopyOptions): AsyncIterable<Resto
         found.stored.get(partition),
         found.watermarks.get(source.id, partition),
       );
+      if (plan.log !== undefined) await refuseDamaged(options, plan.log, checked);
       const id = { topic: topic.name, topicId: topic.id, partition };
       const copied = plan.log && (await copySegments(store, plan.log, id, keys, signal));
       firstHeads.push(copied?.head ?? null);
@@ -94,8 +97,9 @@ export async function* copyTopic(options: TopicCopyOptions): AsyncIterable<Resto
       problems.push(...found.problems.filter((text) => text.startsWith(`${source.name}-${partition}:`)));
     } catch (error) {
       // Retention, merging and compaction of the source go on meanwhile.
-      if (!(error instanceof ObjectStoreError && error.reason === 'missing') || attempt === ATTEMPTS_MAX) throw error;
-      const again = await findSource(options, source, point);
+      const isGone = error instanceof ObjectStoreError && error.reason === 'missing';
+      if (!(isGone || error instanceof DamagedPlan) || attempt === ATTEMPTS_MAX) throw error;
+      const again = await findSource(options, source, point, checked.damaged);
       // The source was deleted.
       if ([...found.stored.keys()].some((each) => !again.stored.has(each))) throw error;
       found = again;
@@ -105,7 +109,7 @@ export async function* copyTopic(options: TopicCopyOptions): AsyncIterable<Resto
   let state: 'copying' | 'created' | 'complete' = 'copying';
   try {
     for (const { partition } of source.partitions) {
-      yield step(`copying ${source.name}-${partition} within the store`, partition, total);
+      yield step(`checking and copying ${source.name}-${partition} within the store`, partition, total);
       await copyPartition(partition);
     }
     await controller.createTopic({ ...newTopic, id: topic.id, firstHeads }, { validateOnly: false });
@@ -143,6 +147,21 @@ export async function* copyTopic(options: TopicCopyOptions): AsyncIterable<Resto
   }
 }
 
+/** The next survey leaves out the damaged segments of a plan. */
+class DamagedPlan extends RestoreError {}
+
+/** The store copies objects without looking at them, so each is read once before. */
+async function refuseDamaged(
+  { store, signal }: TopicCopyOptions,
+  log: LogPlan,
+  checked: CheckedSegments,
+): Promise<void> {
+  const segments = [...log.kept, ...log.appended].filter(({ key }) => !checked.intact.has(key));
+  for await (const _done of checkSegments(store, segments, checked, signal)) signal.throwIfAborted();
+  const reasons = segments.flatMap(({ key }) => checked.damaged.get(key) ?? []);
+  if (reasons.length > 0) throw new DamagedPlan('damaged segment', listed(reasons), ErrorCode.CORRUPT_MESSAGE);
+}
+
 function newTopicOf({ metadata, request }: TopicCopyOptions, source: TopicImage): NewTopic {
   return {
     name: request.as,
@@ -177,6 +196,7 @@ async function findSource(
   options: TopicCopyOptions,
   { name, id }: TopicImage,
   point: SourcePoint,
+  damaged: DamagedSegments,
 ): Promise<FoundSource> {
   const { store, calls, metadata } = options;
   // Before the listing, which then has at least these uploads.
@@ -188,6 +208,7 @@ async function findSource(
     topic: { topic: name, topicId: id },
     unstored,
     watermarks,
+    damaged,
   });
   const stored = new Map(found.stored.partitions.map((each) => [each.id.partition, each]));
   const problems = found.findings.map(({ text }) => text);

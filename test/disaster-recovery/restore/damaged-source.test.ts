@@ -33,6 +33,35 @@ test('restores fail on a batch whose offset is damaged', async (t) => {
   assert.match((await run(await startCluster(t, store), 'cluster restore')).stderr, /is damaged/);
 });
 
+test('restores within a store find a damaged segment that they only copy or leave where it is', async (t) => {
+  const store = memoryStore();
+  const source = await startCluster(t, store);
+  await done(source, `topic create orders --partitions 1 ${TIERED}`);
+  for (const [at, value] of ['first', 'second', 'third'].entries()) {
+    await done(source, 'produce orders', `${value}\n`);
+    await upload(partitionOf(source, 'orders'), at + 1);
+  }
+  await savedEnd(store, 'orders', 0, 3);
+  const [, key] = await keysOfOrders(store, '/segments/');
+  const bytes = Buffer.from(await store.get(key!));
+  bytes[bytes.indexOf('second')]! ^= 1;
+  await store.put(key!, bytes);
+  const copies = async (cluster: typeof source, name: string): Promise<void> => {
+    const { code, stdout, stderr } = await run(cluster, `topic restore orders --as ${name}`);
+    assert.deepEqual([code, /is damaged/.test(stdout + stderr)], [1, true], stdout + stderr);
+    assert.equal(await done(cluster, `consume ${name}`), 'first\nthird\n');
+  };
+  await copies(source, 'copy');
+  await source.stop();
+
+  const cluster = await startCluster(t, store);
+  const { code, stdout, stderr } = await run(cluster, 'cluster restore');
+  assert.equal(code, 1, stdout + stderr);
+  assert.match(stderr, /clients can use the cluster now; checking \d+ segments/);
+  assert.match(stdout + stderr, /is damaged.*Consumers of orders-0 stop at the damage in offsets 1 to 1/);
+  await copies(cluster, 'repaired');
+});
+
 test('no reader passes on a batch with a wrong offset, also at the end of a read', async () => {
   const store = memoryStore();
   const [whole] = (await storePartition(store, ID, [[1, 1, 1, 1]], { startOffset: 100 })).manifest.segments;

@@ -5,6 +5,9 @@ import { note, type OutputFormat, printJson, printLine, printTable } from '../..
 import { StepProgress } from '../../output/progress.ts';
 import { transactionNotes } from './transaction-notes.ts';
 
+const UNCHECKED =
+  'the cluster is restored, but not all its segments are checked: "chronik backup verify --tiered" checks them';
+
 /** Shows the steps of a restore and prints its report, also if a part has failed. Ctrl-C ends the work. */
 export async function followRestore(
   begin: (signal: AbortSignal) => AsyncIterable<RestoreStep>,
@@ -17,14 +20,18 @@ export async function followRestore(
   const progress = new StepProgress();
   let last: RestoreStep | undefined;
   let report: RestoreReport | undefined;
+  /** A cluster restore sends its report twice: before it checks the segments, and at the end. */
+  let isChecking = false;
   process.once('SIGINT', interrupt);
   try {
     for await (const step of begin(abort.signal)) {
       last = step;
       progress.step(step);
+      if (step.report !== undefined) isChecking = step.done === 0;
       report = step.report ?? report;
     }
   } catch (error) {
+    if (isChecking && !abort.signal.aborted) throw new CommandError(`${(error as Error).message}: ${UNCHECKED}`);
     const isBroken = last !== undefined && error instanceof AdminError && error.kafkaErrorCode === undefined;
     throw isBroken ? new CommandError(`${error.message}: repeat the command when the cluster is there again`) : error;
   } finally {
@@ -32,7 +39,8 @@ export async function followRestore(
     progress.end();
     if (report !== undefined) print(report);
   }
-  if (abort.signal.aborted) throw new InterruptedError(interrupted);
+  if (abort.signal.aborted) throw new InterruptedError(isChecking ? `interrupted: ${UNCHECKED}` : interrupted);
+  if (isChecking) throw new CommandError(UNCHECKED);
   if (report === undefined) throw new CommandError('the connection ended before the restore did: repeat the command');
   if (last!.done < last!.total) {
     throw new CommandError(

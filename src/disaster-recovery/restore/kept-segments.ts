@@ -1,0 +1,41 @@
+import { counted } from '../../base/index.ts';
+import type { RestoreStep } from '../../cluster/index.ts';
+import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts';
+import { type Finding, finding } from '../../recovery-points/index.ts';
+import type { PlannedTopic } from './restore-plan.ts';
+import { type CheckedSegments, checkSegments } from './transfer.ts';
+
+/**
+ * Reads the segments that a restore has left where they are, and returns their damage. This takes as long as reading
+ * the whole store, so it comes after the topics are open. The first step has the `report`, for a command that is interrupted.
+ */
+export async function* checkKeptSegments(
+  store: ObjectStore,
+  topics: readonly PlannedTopic[],
+  report: RestoreStep['report'],
+  signal: AbortSignal,
+): AsyncGenerator<RestoreStep, Finding[]> {
+  const kept = topics.flatMap(({ id, name, partitions }) =>
+    partitions.flatMap(({ partition, log }) =>
+      (log?.kept ?? []).map((segment) => ({ ...segment, id, name, partition })),
+    ),
+  );
+  const checked: CheckedSegments = { intact: new Set(), damaged: new Map() };
+  const message = `clients can use the cluster now; checking ${counted(kept.length, 'segment')} in the store`;
+  const findings: Finding[] = [];
+  try {
+    for await (const done of checkSegments(store, kept, checked, signal))
+      yield { message, done, total: kept.length, report: done === 0 ? report : undefined };
+  } catch (error) {
+    if (!(error instanceof ObjectStoreError) || signal.aborted) throw error;
+    const text = `Not all segments could be checked: ${error.message}. "chronik backup verify --tiered" checks them.`;
+    findings.push(finding('damage', text));
+  }
+  for (const { key, id, name, partition, baseOffset, nextOffset } of kept) {
+    const reason = checked.damaged.get(key);
+    if (reason === undefined) continue;
+    const text = `${reason} Consumers of ${name}-${partition} stop at the damage in offsets ${baseOffset} to ${nextOffset - 1}. Put back a good copy, or run "chronik topic restore ${name} --as NAME" for a topic without these offsets.`;
+    findings.push(finding('damage', text, id));
+  }
+  return findings;
+}
