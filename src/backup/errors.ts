@@ -18,6 +18,9 @@ export class LocationError extends BackupError {
 /** Another backup or a cluster uses the store, so a run must not write anything more. */
 export class StoreInUseError extends BackupError {}
 
+/** The records of a restore's target are not those that the backup has, or cannot be compared with them. */
+export class OtherRecordsError extends BackupError {}
+
 /** A segment does not have what its partition needs. */
 export class DamageError extends BackupError {
   override readonly name = 'DamageError';

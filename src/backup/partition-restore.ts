@@ -4,7 +4,7 @@ import type { ObjectStore } from '../object-store/index.ts';
 import { batchHeader, iterateBatches } from '../protocol/index.ts';
 import { hasTransactions, lastWriteMs, ledgerOf, RestoredLog, type Transaction } from '../recovery-points/index.ts';
 import type { RemoteManifest } from '../tiering/index.ts';
-import { BackupError, DamageError } from './errors.ts';
+import { type BackupError, DamageError, OtherRecordsError } from './errors.ts';
 import { batchesFrom, isSameBatch, OFFSETS_COMPARED } from './same-records.ts';
 import { isCompacted } from './saved-settings.ts';
 import { readIndex, readSegments } from './segment-reader.ts';
@@ -57,7 +57,10 @@ export async function checkTarget(
     const hasExpired = target.endOffset > 0 && manifest.startOffset < manifest.endOffset;
     return hasExpired || target.endOffset > restoredEnd(manifest) ? 'unproven' : 'empty';
   }
-  const state = await stateOf(check, manifest, target, context);
+  const state = await stateOf(check, manifest, target, context).catch((error: unknown) => {
+    const isApart = error instanceof OtherRecordsError && target.endOffset <= manifest.startOffset;
+    throw isApart ? endsBefore(manifest, target) : error;
+  });
   if (state !== 'unproven' || check.firstNeeded <= Math.max(target.startOffset, manifest.startOffset)) return state;
   // The end of the log has only markers and gaps, so the batches before them decide.
   return stateOf(new TargetCheck(manifest, log, target, context, true), manifest, target, context);
@@ -107,8 +110,14 @@ export function restoredEnd(manifest: RemoteManifest): number {
 }
 
 export function otherRecords({ topic, partition }: RestoreTarget): BackupError {
-  return new BackupError(
+  return new OtherRecordsError(
     `${topic}-${partition} has other records than the backup. Records can be restored to a topic that has never had any: choose another name with --as`,
+  );
+}
+
+function endsBefore({ startOffset }: RemoteManifest, { topic, partition, endOffset }: RestoreTarget): BackupError {
+  return new OtherRecordsError(
+    `${topic}-${partition} ends before offset ${endOffset}, and the records to restore begin at ${startOffset}, so nothing shows that they continue it. The earlier ones are deleted or pruned. Choose another name with --as`,
   );
 }
 

@@ -30,7 +30,12 @@ export class RestoreMarks {
       const mark = described?.[0]?.find((each) => each.name === RESTORE_POINT)?.value ?? '';
       if (mark !== '') this.#marks.set(name!, mark);
     });
-    return new Set([...this.#marks.values()].flatMap((mark) => /^\d+-\w+/.exec(mark)?.[0] ?? []));
+    return new Set([...this.#marks.keys()].flatMap((topic) => this.pointOf(topic) ?? []));
+  }
+
+  /** The point of an unfinished restore into the topic. */
+  pointOf(topic: string): string | undefined {
+    return /^\d+-\w+/.exec(this.#marks.get(topic) ?? '')?.[0];
   }
 
   /** Takes note of a topic that was created with the mark CLOSED. */

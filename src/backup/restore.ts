@@ -12,7 +12,7 @@ import {
 } from '../recovery-points/index.ts';
 import { RemoteFormatError } from '../tiering/index.ts';
 import { type ChosenTopic, chooseTopics } from './chosen-topics.ts';
-import { BackupError } from './errors.ts';
+import { BackupError, OtherRecordsError } from './errors.ts';
 import type { FindTiered } from './importer.ts';
 import { BackupPoints } from './points.ts';
 import { type RestoredGroup, restoreGroups } from './restore-groups.ts';
@@ -133,13 +133,17 @@ export async function restore(
         onFailure(nameOf(saved), error);
       }
     }
+    const outdated = new Set<string>();
     for (const [saved, prepared] of targets) {
       try {
         const result = await restoreTopic(saved, prepared, marks, context);
         results.push(result);
         for (const each of findingsOf(result, options)) report(result.name, each);
       } catch (error) {
-        onFailure(nameOf(saved), error);
+        const name = nameOf(saved);
+        const point = error instanceof OtherRecordsError ? await prunedPoint(store, surveyed, marks, name) : undefined;
+        if (point !== undefined) outdated.add(name);
+        onFailure(name, point === undefined ? error : cannotContinue(name, point));
       }
     }
     const groups = await restoreGroups(client, options.groups ? results.map(groupsOf) : []);
@@ -150,7 +154,7 @@ export async function restore(
       const { complete } = preparedOf.get(result.saved)!;
       await complete().catch((error: unknown) => onFailure(result.name, error));
     }
-    const closed = chosen.map(nameOf).filter((name) => marks.isClosed(name));
+    const closed = chosen.map(nameOf).filter((name) => marks.isClosed(name) && !outdated.has(name));
     // A cluster's point has all groups, and those that read on in the original topic have members.
     const isBeside = chosen.some((saved) => saved.note.savedMs === 0 && nameOf(saved) !== saved.note.topic);
     const savedMs = chosen.reduce((oldest, { note }) => Math.min(oldest, note.savedMs), newestMs);
@@ -191,6 +195,24 @@ async function surveyFor(store: ObjectStore, marks: RestoreMarks, options: Resto
     `continuing the unfinished restore of the recovery point ${point}. The backup has later runs: for their records, repeat the command when it is complete, or choose another point with --point`,
   );
   return survey(store, { ...options, point });
+}
+
+/** The point of an unfinished restore into the topic, if the backup no longer has it. */
+async function prunedPoint(
+  store: ObjectStore,
+  { isOfCluster }: Survey,
+  marks: RestoreMarks,
+  topic: string,
+): Promise<string | undefined> {
+  const point = marks.pointOf(topic);
+  if (point === undefined || isOfCluster) return undefined;
+  return (await new BackupPoints(store).ids()).includes(point) ? undefined : point;
+}
+
+function cannotContinue(topic: string, point: string): BackupError {
+  return new BackupError(
+    `its unfinished restore began with the recovery point ${point}, which was pruned or belongs to another backup, and this one does not continue its records. Run "chronik topic delete ${topic}" and repeat the command, or keep what it has with "chronik config set topic:${topic} restore.point="`,
+  );
 }
 
 type Context = RestoreOptions & Pick<TopicContext, 'clients' | 'store'>;

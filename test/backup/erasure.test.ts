@@ -171,3 +171,29 @@ test('a topic stays while a point that lacks it does, since its first run may ha
   await backup.save();
   assert.deepEqual([(await backup.plan(2)).topics, (await backup.plan(1)).topics], [[], ['late']]);
 });
+
+for (const change of ['deletion', 'compaction', 'nothing']) {
+  test(`an interrupted restore whose point is pruned continues, or says why it cannot, after ${change}`, async (t) => {
+    const backup = await saved(t, 'delete');
+    const { cluster } = backup;
+    const backups = backupsOf(t, cluster, backup.store, 'orders');
+    const { point } = await backups.restore();
+    await done(cluster, 'produce orders --key a', 'new\n');
+    await done(cluster, 'produce orders --key b', 'newer\n');
+    await backup.save();
+    if (change === 'deletion') await done(cluster, 'topic delete-records orders --before-offset 3 --yes');
+    if (change === 'compaction') await backup.compact();
+    await backup.save();
+    await backup.prune(1);
+    const repeated = async () => (await backups.restore()).findings.map(({ text }) => text).join('\n');
+    if (change === 'deletion')
+      assert.match(await repeated(), /copy-0 ends before offset 2, and the records to restore begin at 3/);
+    await done(cluster, ['config', 'set', 'topic:copy', `restore.point=${point} closed`]);
+    if (change !== 'nothing') {
+      assert.match(await repeated(), new RegExp(`^[^\\n]*point ${point}, which was pruned.*topic delete copy[^\\n]*$`));
+      await done(cluster, 'topic delete copy');
+    }
+    assert.equal(await repeated(), '');
+    assert.match(await done(cluster, 'consume copy'), /newer\n$/);
+  });
+}
