@@ -3,6 +3,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { after, before, test } from 'node:test';
 import { GroupMember } from '../../src/cli/records/group-member.ts';
+import { RecordCommand } from '../../src/cli/records/record-command.ts';
 import { KafkaClient } from '../../src/client/index.ts';
 import { Chronik } from '../../src/server/index.ts';
 import { freePort } from '../support/free-port.ts';
@@ -164,6 +165,7 @@ test('a member names its topic if that is deleted before the member has found it
     'early',
     'too-late',
     'earliest',
+    new RecordCommand('cat'),
   );
   try {
     await chronik(['topic', 'delete', 'early']);

@@ -1,3 +1,4 @@
+import { fstatSync } from 'node:fs';
 import type { Writable } from 'node:stream';
 import { type Command, Option } from 'commander';
 import { EARLIEST, findOffsets, type KafkaClient, LATEST, noPartition } from '../../client/index.ts';
@@ -9,10 +10,11 @@ import { note } from '../output/output.ts';
 import { Printer } from '../output/printer.ts';
 import { terminal } from '../output/terminal.ts';
 import { delimiter, separator } from '../records/escapes.ts';
-import { GroupMember } from '../records/group-member.ts';
+import { GroupMember, type Receiver } from '../records/group-member.ts';
 import { consumedTopic, type Position, type RecordSource, readPartitions } from '../records/partition-reader.ts';
 import type { ConsumedRecord } from '../records/record.ts';
 import type { CodingOptions } from '../records/record-coding.ts';
+import { RecordCommand } from '../records/record-command.ts';
 import { type OutputOptions, recordWriter } from '../records/record-output.ts';
 import { lastRecords, type PartitionRange, TAIL_RECORDS_MAX } from '../records/tail.ts';
 
@@ -24,6 +26,7 @@ interface ConsumeOptions extends CodingOptions, OutputOptions {
   readonly tail?: number;
   readonly partitions?: readonly number[];
   readonly group?: string;
+  readonly exec?: string;
   readonly max?: number;
   readonly follow?: boolean;
   readonly filter?: string;
@@ -57,6 +60,7 @@ export function addConsumeCommand(program: Command, output: Writable = process.s
         .conflicts('group'),
     )
     .option('-g, --group <name>', 'as a member of this consumer group, committing what was shown')
+    .option('--exec <command>', 'with --group: pipe the records to this command, and commit them when it has succeeded')
     .option('-n, --max <count>', 'end after this many records', wholeNumber(1))
     .option('-f, --follow', 'keep waiting for new records')
     .option('--filter <regex>', 'only records whose key or value matches this regular expression')
@@ -87,7 +91,8 @@ Examples:
   chronik consume orders --tail 10
   chronik consume orders --decode --filter REFUNDED
   chronik consume orders --from 2026-01-31T12:00 --to 2026-01-31T13:00 --format '%T %k: %v\n'
-  chronik consume orders --format json | chronik produce copy --format json`,
+  chronik consume orders --format json | chronik produce copy --format json
+  chronik consume orders --group copier --json --exec 'chronik produce copy --json'`,
     )
     .action((topic: string, _: unknown, command: Command) => consume(topic, command.optsWithGlobals(), output));
 }
@@ -99,6 +104,8 @@ async function consume(topic: string, options: ConsumeOptions, output: Writable)
   if (group !== undefined && from !== 'earliest' && from !== 'latest') {
     throw new UsageError('with --group, --from is earliest or latest; chronik group reset-offsets goes elsewhere');
   }
+  if (options.exec !== undefined && (group === undefined || options.exec.trim() === ''))
+    throw new UsageError('--exec needs a command and --group; without a group, use a pipe');
   const show = await showing(options, isJson ? 'json' : options.format, render);
   const printer = new Printer(output);
   // Other commands exit at once when their output pipe closes, but a member must leave its group first.
@@ -107,7 +114,7 @@ async function consume(topic: string, options: ConsumeOptions, output: Writable)
     const source = { client, bootstrap: options.bootstrap };
     return group === undefined
       ? print(printer, withoutGroup(source, topic, options), show, options.max)
-      : printAsMember(printer, source, topic, group, show, options);
+      : printAsMember(receiverOf(options, output, printer), source, topic, group, show, options);
   });
   if (process.stderr.isTTY === true) note(`${shown} record${shown === 1 ? '' : 's'}`);
 }
@@ -120,7 +127,8 @@ async function showing(
   const matches = filter(options.filter);
   const isDecoded =
     (options.decode ?? options.keyFormat ?? options.valueFormat ?? options.schemaRegistry) !== undefined;
-  let mayHint = !isDecoded && terminal().stdout.isTTY === true && format !== 'binary' && options.encoding === 'binary';
+  const isOnScreen = terminal().stdout.isTTY === true && options.exec === undefined;
+  let mayHint = !isDecoded && isOnScreen && format !== 'binary' && options.encoding === 'binary';
   const show = (record: ConsumedRecord): Buffer | undefined => {
     if (!matches(record)) return undefined;
     if (mayHint && hasSchemaId(record.value)) {
@@ -159,16 +167,34 @@ async function print(printer: Printer, source: Records, show: Show, count = Numb
   return shown;
 }
 
+function receiverOf({ exec }: ConsumeOptions, output: Writable, printer: Printer): Receiver {
+  if (exec !== undefined) return new RecordCommand(exec);
+  if (output === process.stdout && fstatSync(process.stdout.fd).isFIFO())
+    note(
+      "Records are committed once they are in the pipe, so the group skips them if its reader fails. --exec 'COMMAND' commits them when the command has succeeded.",
+    );
+  return {
+    get isOpen() {
+      return printer.isOpen;
+    },
+    isFull: false,
+    print: (texts) => printer.print(texts),
+    // A reader that has closed the pipe may have failed, and has not read what was left in it.
+    confirm: async () => printer.isOpen,
+  };
+}
+
 /** Prints record by record, so that only printed records are committed. */
 async function printAsMember(
-  printer: Printer,
+  printer: Receiver,
   source: RecordSource,
   topic: string,
   group: string,
   show: Show,
   { max = Number.POSITIVE_INFINITY, ...options }: ConsumeOptions,
 ): Promise<number> {
-  const member = await GroupMember.join(source, options, topic, group, options.from as 'earliest' | 'latest');
+  const from = options.from as 'earliest' | 'latest';
+  const member = await GroupMember.join(source, options, topic, group, from, printer);
   const stop = (): void => member.stop();
   for (const signal of ENDING_SIGNALS) process.once(signal, stop);
   let shown = 0;
@@ -185,6 +211,8 @@ async function printAsMember(
       }
       if (shown === max || !printer.isOpen) break;
     }
+    if (!printer.isOpen)
+      note('The pipe was closed, so the last records are not committed. --max ends after a number of them.');
     return shown;
   } finally {
     for (const signal of ENDING_SIGNALS) process.off(signal, stop);

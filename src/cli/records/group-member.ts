@@ -32,6 +32,17 @@ const assign: GroupPartitionsAssigner = (current, members, _ownTopics, metadata)
 type RecordConsumer = Consumer<Buffer, Buffer, Buffer, Buffer>;
 type Subscribed = Awaited<ReturnType<RecordConsumer['consume']>>;
 
+/** Where a member's records go. */
+export interface Receiver {
+  /** False once it takes no more records. */
+  readonly isOpen: boolean;
+  /** Whether it holds so many records that they should be confirmed now. */
+  readonly isFull: boolean;
+  print(texts: Iterable<Buffer>): Promise<boolean>;
+  /** Resolves with whether the records that were printed so far may be committed. */
+  confirm(): Promise<boolean>;
+}
+
 /** Reads a topic as a member of a consumer group, classic or of the newer protocol, whichever the group has. */
 export class GroupMember {
   readonly #source: RecordSource;
@@ -39,6 +50,7 @@ export class GroupMember {
   readonly #topicId: string;
   readonly #topic: string;
   readonly #from: 'earliest' | 'latest';
+  readonly #receiver: Receiver;
   #positions: readonly Position[] = [];
   /** The assignment that `#positions` belongs to. */
   #assignment: unknown;
@@ -60,12 +72,14 @@ export class GroupMember {
     topicId: string,
     topic: string,
     from: 'earliest' | 'latest',
+    receiver: Receiver,
   ) {
     this.#source = source;
     this.#consumer = consumer;
     this.#topicId = topicId;
     this.#topic = topic;
     this.#from = from;
+    this.#receiver = receiver;
     consumer.on('error', (error: unknown) => this.#fail(error));
     // Commit before the partitions move, because the next owner continues at the committed offsets.
     consumer.on('consumer:group:rebalance', () => {
@@ -81,6 +95,7 @@ export class GroupMember {
     topic: string,
     group: string,
     from: 'earliest' | 'latest',
+    receiver: Receiver,
   ): Promise<GroupMember> {
     const { topicId } = await consumedTopic(source.client, topic);
     const isNewer = (await groupState(source.client, group))?.type === 'consumer';
@@ -92,7 +107,7 @@ export class GroupMember {
       retryDelay: RETRY_MS,
       ...(isNewer ? { groupProtocol: 'consumer' as const } : {}),
     });
-    const member = new GroupMember(source, consumer, topicId, topic, from);
+    const member = new GroupMember(source, consumer, topicId, topic, from, receiver);
     try {
       const subscribing = consumer.consume({
         topics: [topic],
@@ -138,7 +153,7 @@ export class GroupMember {
   async printed({ partition, offset }: ConsumedRecord): Promise<void> {
     this.#reached.set(partition, offset + 1n);
     this.#uncommitted.set(partition, offset + 1n);
-    if (performance.now() - this.#committedMs >= COMMIT_INTERVAL_MS) await this.#commit();
+    if (this.#receiver.isFull || performance.now() - this.#committedMs >= COMMIT_INTERVAL_MS) await this.#commit();
   }
 
   stop(): void {
@@ -246,7 +261,6 @@ export class GroupMember {
   }
 
   async #commit(): Promise<void> {
-    this.#committedMs = performance.now();
     const offsets = [...this.#uncommitted].map(([partition, offset]) => ({
       topic: this.#topic,
       partition,
@@ -254,7 +268,10 @@ export class GroupMember {
       leaderEpoch: -1,
     }));
     this.#uncommitted.clear();
-    if (offsets.length === 0 || (await this.#isTopicDeleted())) return;
+    const isConfirmed = await this.#receiver.confirm();
+    // Counted from here, or a slow receiver would get one record at a time.
+    this.#committedMs = performance.now();
+    if (!isConfirmed || offsets.length === 0 || (await this.#isTopicDeleted())) return;
     try {
       await this.#consumer.commit({ offsets });
     } catch (error) {

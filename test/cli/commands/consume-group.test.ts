@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { Writable } from 'node:stream';
 import { after, before, test } from 'node:test';
 import { Admin, Consumer } from '@platformatic/kafka';
 import { Chronik } from '../../../src/server/index.ts';
+import { withFolder } from '../../support/process.ts';
 import { Commands } from '../support/commands.ts';
 
 let server: Chronik;
@@ -48,14 +50,30 @@ function reader(count: number, seen: string[]): Writable {
   });
 }
 
-test('consume commits exactly the offsets of printed records, even when its reader closes the pipe', async () => {
+test('consume commits exactly the offsets of printed records, but not those before a closed pipe', async () => {
   await commands.produce(['read', '-p', '0'], 'a\nb\nc\nd\ne\n');
   const seen: string[] = [];
   await commands.consumeInto(['read', '--group', 'readers'], reader(2, seen));
-  assert.deepEqual([seen, await committed('readers')], [['a\n', 'b\n'], [2n]]);
+  assert.deepEqual([seen, await committed('readers')], [['a\n', 'b\n'], []]);
+  assert.equal(await commands.text(['read', '--group', 'readers', '-n', '2']), 'a\nb\n');
   assert.equal(await commands.text(['read', '--group', 'readers', '-n', '1']), 'c\n');
   assert.deepEqual(await committed('readers'), [3n]);
 });
+
+test('consume commits the records of --exec only when the whole command has succeeded', () =>
+  withFolder(async (folder) => {
+    await commands.produce(['passed', '-p', '0'], 'a\nb\nc\n');
+    const pass = (command: string, ...more: string[]) =>
+      commands.text(['passed', '--group', 'passers', '--exec', command, ...more]);
+    await pass(`cat >> ${folder}/out`, '-n', '1');
+    // Without --max, the failure itself must end the command.
+    await assert.rejects(pass('cat > /dev/null; exit 3'), /ended with status 3, so its records are not committed/);
+    await assert.rejects(pass('false | cat', '-n', '2'), /ended with status 1/);
+    assert.deepEqual(await committed('passers'), [1n]);
+    await pass(`cat >> ${folder}/out`, '-n', '2');
+    assert.deepEqual([readFileSync(`${folder}/out`, 'utf8'), await committed('passers')], ['a\nb\nc\n', [3n]]);
+    await assert.rejects(commands.text(['passed', '--exec', 'cat']), /--exec needs a command and --group/);
+  }));
 
 for (const [kind, options] of [
   ['of Java’s default assignors', { protocols: ['range', 'cooperative-sticky'] }],
