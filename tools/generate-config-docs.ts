@@ -57,6 +57,7 @@ equivalent. With an unknown name or an invalid value the server does not start, 
 An empty environment variable counts as not set. Quotes around its value, which \`docker --env-file\` keeps, are removed; a \`#\` is
 part of the value. With _FILE after its name, a variable names a file with the value, such as a secret of Kubernetes:
 \`CHRONIK_SSL_KEY_PASSWORD_FILE=/run/secrets/key\`. IPv6 addresses can have brackets: \`::1\`, \`[::1]:9092\`. Numbers have no units, as in Kafka.
+They are whole unless the table says otherwise, and the items of a list are separated by commas.
 
 Settings that also exist in Apache Kafka have the same names. Those marked *live* can be changed while the server runs
 (\`kafka-configs --entity-type brokers\`), for all nodes or for one. If a default differs from Kafka's, the table shows both and the
@@ -122,7 +123,20 @@ function defaultOf(setting: Setting): string {
 }
 
 function allowedOf(setting: Setting): string {
-  return setting.type === 'string' && setting.choices === undefined ? 'text' : describeAllowed(setting);
+  if (setting.type === 'string' && setting.choices === undefined) return 'text';
+  // The introduction says these once.
+  return describeAllowed(setting)
+    .replace(/^a whole number from /, '')
+    .replace(/^a whole number of at least /, '≥ ')
+    .replace('a comma-separated list', 'a list')
+    .replace(/^a number/, 'a fraction');
+}
+
+/** A server's setting that only repeats a topic's refers to that. */
+function meaningOf({ name, documentation }: Setting): string {
+  const [twin] = [...topicSynonyms].find(([, synonym]) => synonym === name) ?? [];
+  const isRepeated = twin !== undefined && topicSchema.get(twin)?.documentation === documentation;
+  return isRepeated ? `Default of [${twin}](#topics).` : cell(documentation);
 }
 
 function nameOf(setting: Setting): string {
@@ -133,7 +147,7 @@ function nameOf(setting: Setting): string {
 function brokerTable(settings: readonly Setting[]): string {
   const rows = settings.map((setting) => {
     const live = setting.update === 'read-only' ? '' : 'live';
-    return `| ${nameOf(setting)} | ${cell(setting.documentation)} | ${cell(allowedOf(setting))} | ${defaultOf(setting)} | ${live} |`;
+    return `| ${nameOf(setting)} | ${meaningOf(setting)} | ${cell(allowedOf(setting))} | ${defaultOf(setting)} | ${live} |`;
   });
   return ['| name | meaning | allowed | default | |', '| --- | --- | --- | --- | --- |', ...rows].join('\n');
 }
