@@ -36,6 +36,8 @@ export const deadLetters: Check = {
       assert.equal(await page.getByText('No lag.', { exact: true }).count(), 0);
       if (stage.pictures !== undefined) await savePicture(view, stage.pictures, '/dead-letters', 1_280);
       await page.getByRole('button', { name: 'Send dead letters back' }).click();
+      await page.getByLabel('Also send unchecked copies').check();
+      await page.getByText('redrive mailers --unchecked').waitFor();
       await page.getByRole('button', { name: 'Send back' }).click();
       await finding.waitFor({ state: 'detached' });
     });
