@@ -18,6 +18,15 @@ const READY_MS_MAX = 600_000;
 /** Time that the process has to finish and exit after its channel closes, before it is killed. */
 const END_MS_MAX = 3_000;
 
+/**
+ * Makes glibc reuse the arrays of columns. With the node's settings it returns each to the kernel, which must clear it
+ * for the next use. Less memory allows fewer holes: 32 MiB with a heap of 512 MB, and 4 MiB with half of it.
+ */
+function allocatorSettings(heapMegabytes: number): NodeJS.ProcessEnv {
+  const bytes = Math.floor(heapMegabytes ** 3 / 4);
+  return { MALLOC_MMAP_THRESHOLD_: `${bytes}`, MALLOC_TRIM_THRESHOLD_: `${2 * bytes}` };
+}
+
 /** Handlers for the requests of the web process. */
 export type WebAnswers = {
   readonly [Name in keyof NodeQuestions]: (
@@ -59,11 +68,14 @@ export class WebProcess {
     this.#options = options;
     const child = forkProgram(['web'], {
       stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
+      env: { ...process.env, ...allocatorSettings(options.heapMegabytes) },
       execArgv: [
         '--disable-warning=ExperimentalWarning',
         `--max-old-space-size=${options.heapMegabytes}`,
         // Otherwise the arrays of columns, which are outside the small heap, cause a full collection every few searches.
         `--initial-old-space-size=${Math.floor(options.heapMegabytes / 4)}`,
+        // Otherwise a collection between two parts or searches frees the shapes of their objects, with all compiled code.
+        '--retain-maps-for-n-gc=1000',
       ],
     });
     this.#child = child;

@@ -14,12 +14,8 @@ const HEAP = '--max-old-space-size=512';
 const SMALL_HEAP = ['--max-semi-space-size=4', '--heap-growing-percent=50'];
 /** The initial size spares the full collections of a heap that is still growing. */
 const FAST_HEAP = ['--initial-old-space-size=128'];
-/** Makes glibc reuse large buffers. By default it returns each to the kernel, which must clear it for the next use. */
-const MALLOC_SETTINGS = {
-  MALLOC_MMAP_THRESHOLD_: `${32 << 20}`,
-  MALLOC_TOP_PAD_: `${64 << 20}`,
-  MALLOC_ARENA_MAX: '1',
-};
+/** Makes glibc reuse more of the large buffers than the settings of the web process do. */
+const MALLOC_SETTINGS = { MALLOC_TOP_PAD_: `${64 << 20}`, MALLOC_ARENA_MAX: '1' };
 /** Allowance for the largest batch, decompressed and as rows. */
 const RECORDS_BYTES = 512 * 1024 * 1024;
 /** Characters kept of the error output, for the reason of a failure. */
