@@ -1,6 +1,7 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
+import { LRUCache } from 'lru-cache';
 import { Channel, type ChannelMethods, workerFile } from '../../base/index.ts';
 import { memoryPlan } from '../../config/index.ts';
 import { schemaMethods } from '../../schemas/index.ts';
@@ -15,6 +16,8 @@ import type { InvalidFile, StoredPartition } from './parts/usable-parts.ts';
 const FOLLOW_MS = 400;
 /** Interval for polling whether any topic has an index. */
 const POLL_INTERVAL_MS = 5_000;
+/** After a query, the index of its topic follows more closely for this long. */
+const QUERIED_MS = 120_000;
 
 /** The index of a topic on this node. */
 export interface IndexStatus {
@@ -37,6 +40,8 @@ export class Store {
   readonly #host: WebHost;
   readonly #setup: IndexerSetup | undefined;
   #partitions: readonly SearchablePartition[] = [];
+  /** By topic id. */
+  readonly #queried = new LRUCache<string, true>({ max: 10_000, ttl: QUERIED_MS });
   #states: readonly PartitionState[] = [];
   #indexer: Worker | undefined;
   #timer: NodeJS.Timeout | undefined;
@@ -88,8 +93,12 @@ export class Store {
    * The partitions of a topic that have a store here. The server is asked each time, so that no query sees what was
    * compacted before it began. The caller checks that its user may read the topic.
    */
-  async partitionsOf(topic: string, topicId: string): Promise<readonly StoredPartition[]> {
-    if (!this.#partitions.some((each) => each.topicId === topicId)) return [];
+  async partitionsOf(
+    topic: string,
+    topicId = this.#partitions.find((each) => each.topic === topic)?.topicId,
+  ): Promise<readonly StoredPartition[]> {
+    if (topicId === undefined || !this.#partitions.some((each) => each.topicId === topicId)) return [];
+    this.#queried.set(topicId, true);
     const all = await this.#host.ownNode.ask('searchable', topic);
     return all
       .filter((each) => each.topicId === topicId)
@@ -140,7 +149,7 @@ export class Store {
       this.budget.note('disk.reserve.bytes', config.number('disk.reserve.bytes'));
       this.#partitions = await ownNode.ask('searchable', null);
       if (this.#partitions.length > 0 || this.#indexer !== undefined || hasIndexes(facts.dataDir!))
-        this.#tell({ kind: 'partitions', partitions: this.#partitions });
+        this.#tell({ kind: 'partitions', partitions: this.#partitions, queried: new Set(this.#queried.keys()) });
     } catch (error) {
       logger.debug({ err: error }, 'the server does not say which topics have a search index');
     }

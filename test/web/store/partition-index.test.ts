@@ -272,16 +272,36 @@ test('parts and vectors together take at most half of the disk, and give way bef
   );
 });
 
-test('while records keep arriving, the next step waits for more of them', async (t) => {
+test('while records keep arriving, the next step waits for more of them, and less long if there are queries', async (t) => {
   const { log, index, append } = await indexed(t);
-  t.mock.method(performance, 'now', () => 1e12);
+  let nowMs = 1e12;
+  t.mock.method(performance, 'now', () => nowMs);
   append(1);
   await log.catchUp(index);
-  append(1);
-  index.update(log.partition);
-  assert.equal(index.isEarly, true);
-  index.update(log.partition);
-  assert.equal(index.isEarly, false);
+  const waitsAfter = (ms: number, records: number) => {
+    nowMs += ms;
+    append(records);
+    index.update(log.partition);
+    return [index.isEarly('queried'), index.isEarly('unused')];
+  };
+  assert.deepEqual(waitsAfter(1_000, 1), [true, true]);
+  assert.deepEqual(waitsAfter(0, 0), [false, false]);
+  assert.deepEqual(waitsAfter(2_000, 1), [false, true]);
+  assert.deepEqual(waitsAfter(5_000, 1), [false, false]);
+});
+
+test('records that fill most of a part do not wait', async (t) => {
+  const { log, append } = await indexed(t);
+  t.mock.method(performance, 'now', () => 1e12);
+  const index = log.open(100);
+  append(40);
+  await log.catchUp(index);
+  const waits = [60, 20].map((count) => {
+    append(count);
+    index.update(log.partition);
+    return index.isEarly('unused');
+  });
+  assert.deepEqual(waits, [true, false]);
 });
 
 test('offsets that only the leader still has are left to the scan', async (t) => {

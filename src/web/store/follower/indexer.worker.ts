@@ -22,6 +22,7 @@ const REPORT_MS = 1_000;
 
 interface Followed {
   readonly index: PartitionIndex;
+  readonly topicId: string;
   readonly title: string;
   namedMs: number;
   /** End of the pause after an error. */
@@ -85,7 +86,8 @@ function open(partition: SearchablePartition, nowMs: number): void {
   const name = nameOf(partition);
   try {
     const index = new PartitionIndex(join(folder, name), partition, tools);
-    followed.set(name, { index, title: `${partition.topic}-${partition.partition}`, namedMs: nowMs, pausedUntilMs: 0 });
+    const title = `${partition.topic}-${partition.partition}`;
+    followed.set(name, { index, topicId: partition.topicId, title, namedMs: nowMs, pausedUntilMs: 0 });
   } catch (error) {
     openAgainMs = nowMs + PAUSE_AFTER_ERROR_MS;
     const problem = `cannot open the search index in ${join(folder, name)}: ${(error as Error).message}`;
@@ -110,11 +112,12 @@ function attempt(work: () => void): void {
 
 /** Messages take effect between steps, so that no file is deleted while it is written. */
 let listed: readonly SearchablePartition[] | undefined;
+let queried: ReadonlySet<string> = new Set();
 const invalid = new Map<string, boolean>();
 
 parentPort!.on('message', (message: ToIndexer) => {
   if (channel.receive(message)) return;
-  if (message.kind === 'partitions') listed = message.partitions;
+  if (message.kind === 'partitions') ({ partitions: listed, queried } = message);
   else invalid.set(message.path, message.kind === 'damaged');
   wake.resolve();
 });
@@ -174,8 +177,9 @@ async function round(step: (entry: Followed) => boolean | Promise<boolean>): Pro
 }
 
 async function follow(entry: Followed): Promise<boolean> {
+  if (!entry.index.isBehind || entry.index.isEarly(queried.has(entry.topicId) ? 'queried' : 'unused')) return false;
   // Each fetch from a deleted topic would hold up the other indexes until its retries end.
-  if (!entry.index.isBehind || entry.index.isEarly || entry.namedMs < listedMs) return false;
+  if (entry.namedMs < listedMs) return false;
   const hasAdvanced = await entry.index.follow(signal);
   if (!hasAdvanced) entry.pausedUntilMs = performance.now() + PAUSE_WITHOUT_RECORDS_MS;
   return hasAdvanced;

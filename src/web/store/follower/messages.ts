@@ -18,8 +18,14 @@ export interface IndexerSetup {
   readonly figures: Float64Array;
 }
 
-export type ToIndexer =
-  { readonly kind: 'partitions'; readonly partitions: readonly SearchablePartition[] } | InvalidFile | ChannelMessage;
+export interface PartitionList {
+  readonly kind: 'partitions';
+  readonly partitions: readonly SearchablePartition[];
+  /** The ids of the topics that queries have read lately. */
+  readonly queried: ReadonlySet<string>;
+}
+
+export type ToIndexer = PartitionList | InvalidFile | ChannelMessage;
 
 export interface PartitionState {
   readonly topicId: string;

@@ -16,8 +16,13 @@ import type { PartitionState } from './messages.ts';
 export const PURGE_MS = 3_600_000;
 /** Maximum time for which a step reads new records. */
 const STEP_MS = 2_000;
-/** While records keep arriving, steps are this far apart, since few large parts cost less than many small ones. */
-const PACE_MS = 2_000;
+/**
+ * While records keep arriving, steps are this far apart, since a part that needs no merge costs half as much. Queries
+ * scan what waits, so the wait is shorter while there are any.
+ */
+const PACE_MS = { queried: 2_000, unused: 8_000 };
+/** A step does not wait if the new records will fill this share of a part. */
+const ENOUGH = 0.7;
 /** Time without new records after which small parts are merged sooner. */
 const IDLE_MS = 2_000;
 /** Interval for noticing files that were deleted by hand. */
@@ -43,6 +48,8 @@ export class PartitionIndex {
   #partition: SearchablePartition;
   #isGrowing = false;
   #addedMs = Number.NEGATIVE_INFINITY;
+  /** When the last step that added records began. */
+  #steppedMs = Number.NEGATIVE_INFINITY;
   #checkedMs = Number.NEGATIVE_INFINITY;
 
   constructor(folder: string, partition: SearchablePartition, tools: IndexTools) {
@@ -78,18 +85,20 @@ export class PartitionIndex {
   }
 
   /** Whether the next step should wait for more records. */
-  get isEarly(): boolean {
+  isEarly(use: keyof typeof PACE_MS): boolean {
     const { from = 0, to = 0 } = this.#gap() ?? {};
-    return this.#isGrowing && performance.now() - this.#addedMs < PACE_MS && 2 * (to - from) < this.#tools.partRows;
+    const last = this.#parts.all.at(-1);
+    if (last === undefined || !this.#isGrowing || performance.now() - this.#steppedMs >= PACE_MS[use]) return false;
+    return ((to - from) * last.weight) / (last.next - last.first) < ENOUGH;
   }
 
   /** Does one step of that work. Returns false if the log cannot be read yet. */
   async follow(signal: AbortSignal): Promise<boolean> {
     this.#tools.decoder.expireSchemas();
-    const gap = this.#gap();
+    const [gap, startMs] = [this.#gap(), performance.now()];
     const hasAdded = gap !== undefined && (await this.#build(gap.from, gap.to, false, signal));
     if (hasAdded) {
-      this.#addedMs = performance.now();
+      [this.#steppedMs, this.#addedMs] = [startMs, performance.now()];
       this.tidy();
     }
     // Both in each step, so that neither a stream of records nor frequent compaction holds up the other.

@@ -11,7 +11,7 @@ export const SCHEMAS_MAX = 1_000;
 /** Limits of a part. A search holds the columns that it needs of one part in memory. */
 export const [ROWS_MAX, BYTES_MAX] = [131_072, 24 * 2 ** 20];
 /** A part with this share of a limit is not merged again. */
-const FULL = 0.5;
+const FULL = 1 / 3;
 /** Parts are merged when that makes the largest this many times larger: while records arrive, and when they pause. */
 const GROWTH = { busy: 8, idle: 2 };
 const [MERGED_MIN, MERGED_MAX] = [3, 64];
