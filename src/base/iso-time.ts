@@ -65,13 +65,20 @@ export function isoTimeText({ ms, nanos }: Pick<IsoTime, 'ms' | 'nanos'>): strin
   return `${text.replace(/\.?0+$/, '')}Z`;
 }
 
+/** Most times are of the same day as the one before, and `Date.UTC` is slow. */
+let lastDay = { date: 0, days: 0 };
+
 function daysAt(text: string, monthAt: number): number | undefined {
   const year = monthAt === 5 ? 100 * twoDigits(text, 0) + twoDigits(text, 2) : Number(text.slice(0, monthAt - 1));
   const [month, day] = [twoDigits(text, monthAt) - 1, twoDigits(text, monthAt + 3)];
   if (month < 0 || month > 11 || day < 1) return undefined;
+  const date = (12 * year + month) * 100 + day;
+  if (date === lastDay.date) return lastDay.days;
   // Date.UTC takes the years up to 99 for 19xx, and 30 February for a day in March.
   const ms = year >= 0 && year < 100 ? new Date(0).setUTCFullYear(year, month, day) : Date.UTC(year, month, day);
-  return Number.isNaN(ms) || (day > 28 && new Date(ms).getUTCDate() !== day) ? undefined : ms / DAY_MS;
+  if (Number.isNaN(ms) || (day > 28 && new Date(ms).getUTCDate() !== day)) return undefined;
+  lastDay = { date, days: ms / DAY_MS };
+  return lastDay.days;
 }
 
 function offsetSeconds(text: string, zoneAt: number): number {

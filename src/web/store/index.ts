@@ -16,7 +16,7 @@ export {
   type ValueKind,
 } from './columns/shape.ts';
 export { TextTable } from './columns/text-table.ts';
-export { grown, Texts } from './columns/texts.ts';
+export { grown, Texts, viewOf } from './columns/texts.ts';
 export { DiskBudget } from './follower/disk-budget.ts';
 export { type LogPiece, type LogSource, logRecords } from './follower/log-records.ts';
 export type { HostMethods } from './follower/messages.ts';

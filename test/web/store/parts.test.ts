@@ -193,3 +193,26 @@ test('a footer gives the order of each column, without which readers ignore its 
     assert.equal(Number(rows.getRows()[0]![0]), count + 2);
   }
 });
+
+test('DuckDB and searches read differences of each width', async () => {
+  const dice = new Dice(firstSeed());
+  const bits = [0, 1, 7, 13, 24, 25, 26, 31];
+  const values = Array.from({ length: 1_030 }, (_, at) => ({
+    rising: at * 3,
+    falling: -at * 1_000 - dice.below(900),
+    ...(at % 5 > 0 && { sparse: 2 ** 53 - 1 - at * 77 }),
+    jumping: at + (at > 700 ? 2 ** 40 : 0),
+    // Only one block is wide, so that the column is still half as large.
+    ...Object.fromEntries(
+      bits.map((width) => [`bits${width}`, -(2 ** 52) + at + (at < 200 ? dice.below(2 ** width) : 0)]),
+    ),
+  }));
+  const path = fileOf(values);
+  const { fields } = shapeAt(describePart(path).shape, ['value'])!;
+  assert.deepEqual(
+    fields!.filter(([, { columns }]) => !columns.integer!.hasDeltas).map(([name]) => name),
+    ['jumping'],
+  );
+  assert.deepEqual(await valuesIn(path), values);
+  assert.deepEqual(await valuesIn(merged([path, path])), [...values, ...values]);
+});

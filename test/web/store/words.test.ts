@@ -12,7 +12,7 @@ const ANALYZERS = (['standard', 'logs', 'english', 'logs_folded', 'english_folde
   (name) => new Analyzer(name),
 );
 const PIECES = [
-  ...'aZs07_.:\',;- \n/"#'.repeat(3),
+  ...'aZs07_.:\',;- \n/"#\0'.repeat(3),
   ...[
     'é',
     'e\u0301',
@@ -45,6 +45,20 @@ const PIECES = [
   ],
 ];
 
+function wordsOf(texts: Texts, analyzer: Analyzer) {
+  const { index, blocks, blockCount, filterCells } = encodeWords(texts, analyzer);
+  const bytes = Buffer.concat([index, blocks]);
+  const chunk = {
+    values: texts.length,
+    words: { at: 0, length: index.length, crc: crc32c(index), blocks: blockCount, filterCells },
+  };
+  const words = new Words(chunk as Chunk, ({ at, length, crc }) => {
+    if (crc !== undefined) assert.equal(crc32c(bytes.subarray(at, at + length)), crc);
+    return bytes.subarray(at, at + length);
+  });
+  return { words, blockCount, size: bytes.length };
+}
+
 for (let seed = firstSeed(); seed < firstSeed() + seedCount(2); seed++) {
   test(`bytes are split as the analyzer splits their text (seed ${seed})`, () => {
     const dice = new Dice(seed);
@@ -52,9 +66,10 @@ for (let seed = firstSeed(); seed < firstSeed() + seedCount(2); seed++) {
       const splitter = new Splitter(analyzer);
       for (let round = 0; round < 6_000; round++) {
         const text = dice.list(9, () => dice.pick(PIECES)).join('');
-        // The neighbors of a text must not continue its words.
-        const bytes = Buffer.from(`a1${text}a1`);
-        const count = splitter.split(bytes, 2, bytes.length - 2);
+        // The bytes behind a text must not continue its words.
+        const texts = new Texts(Buffer.alloc(8_192, 'a1'));
+        texts.addString(text);
+        const count = splitter.split(texts, 0);
         assert.deepEqual(
           Array.from(splitter.found.subarray(0, count), (token) => splitter.tokens.texts.at(token)),
           [
@@ -74,20 +89,11 @@ for (let seed = firstSeed(); seed < firstSeed() + seedCount(2); seed++) {
     const word = () =>
       dice.below(2) === 0
         ? dice.pick(['a', 'ab', 'running', 'runs', 'the', 'über'])
-        : `w${dice.below(1 + dice.below(3_000))}`;
+        : `${dice.pick(['w', '', 'session0000'])}${dice.below(1 + dice.below(3_000)).toString(dice.pick([10, 16, 36]))}`;
     const strings = Array.from({ length: 3_000 }, (_, at) => dice.list(at % 200 === 0 ? 600 : 6, word).join(' '));
     const texts = new Texts();
     for (const each of strings) texts.addString(each);
-    const { index, blocks, blockCount, filterCells } = encodeWords(texts, analyzer);
-    const bytes = Buffer.concat([index, blocks]);
-    const chunk = {
-      values: strings.length,
-      words: { at: 0, length: index.length, crc: crc32c(index), blocks: blockCount, filterCells },
-    };
-    const words = new Words(chunk as Chunk, ({ at, length, crc }) => {
-      if (crc !== undefined) assert.equal(crc32c(bytes.subarray(at, at + length)), crc);
-      return bytes.subarray(at, at + length);
-    });
+    const { words, blockCount } = wordsOf(texts, analyzer);
     assert.ok(blockCount > 5);
     const split = strings.map((each) => wordsOfLeaf(each, analyzer));
     for (let round = 0; round < 200; round++) {
@@ -122,3 +128,17 @@ for (let seed = firstSeed(); seed < firstSeed() + seedCount(2); seed++) {
     }
   });
 }
+
+test('ids take little more than half of their length, and each is found', () => {
+  const dice = new Dice(firstSeed());
+  const digits = (length: number) => Array.from({ length }, () => dice.below(16).toString(16)).join('');
+  const ids = Array.from({ length: 2_000 }, (_, at) => digits(at % 50 === 0 ? 31 : 32));
+  const texts = new Texts();
+  for (const id of ids) texts.addString(id);
+  const { words, size } = wordsOf(texts, ANALYZERS[0]!);
+  assert.ok(size < 21 * ids.length, `${size / ids.length} bytes`);
+  assert.deepEqual(
+    ids.flatMap((id) => [...words.find([id], false).sure]),
+    [...ids.keys()],
+  );
+});

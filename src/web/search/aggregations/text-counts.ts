@@ -63,7 +63,7 @@ export class TextCounts implements CountedTexts {
     if (largest !== undefined)
       eachText(largest, (texts, at, count) => {
         const own =
-          this.texts.length === 0 ? -1 : this.#table.numberOf(texts.bytes, texts.startOf(at), texts.endOf(at), false);
+          this.texts.length === 0 ? -1 : this.#table.numberOf(texts.view, texts.startOf(at), texts.endOf(at), false);
         visit(texts, at, own < 0 ? count : count + this.counts[own]!);
         if (own >= 0) this.counts[own] = 0;
       });
@@ -78,7 +78,7 @@ export class TextCounts implements CountedTexts {
   }
 
   #add(texts: Texts, at: number, count: number): void {
-    this.#count(this.#table.numberOf(texts.bytes, texts.startOf(at), texts.endOf(at)), count);
+    this.#count(this.#table.numberOf(texts.view, texts.startOf(at), texts.endOf(at)), count);
   }
 
   #count(number: number, count: number): void {

@@ -3,7 +3,7 @@
 import { HttpError, Limiter } from '../../../base/index.ts';
 import { DELETE_FIELDS, isDelete } from '../../../decoding/index.ts';
 import type { ScanRange } from '../../scan/index.ts';
-import { type Column, type Description, PartFile, shapeAt, Texts, type UsablePart } from '../../store/index.ts';
+import { type Column, type Description, PartFile, shapeAt, Texts, type UsablePart, viewOf } from '../../store/index.ts';
 import type { CurrentOffsets } from '../request/task.ts';
 import { KeyHash, NewestByKey, TableFullError } from './newest-by-key.ts';
 import { fromLog, fromStore, type KeyLookUp, type KeyTools } from './topic-reading.ts';
@@ -149,6 +149,7 @@ function addStoredKeys(
 function fromBase64(encoded: Texts): Texts {
   const keys = new Texts();
   const key = Buffer.allocUnsafe(encoded.encoded.length);
-  for (let at = 0; at < encoded.length; at++) keys.add(key, 0, key.write(encoded.at(at), 'base64'));
+  const view = viewOf(key);
+  for (let at = 0; at < encoded.length; at++) keys.add(view, 0, key.write(encoded.at(at), 'base64'));
   return keys;
 }

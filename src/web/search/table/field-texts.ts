@@ -6,8 +6,10 @@ export class FieldTexts {
   readonly table = new TextTable();
   /** For each of a vector's `Column.values`: its number plus 1, or 0 until it is needed. */
   readonly #numbers = new WeakMap<Vector, Int32Array>();
+  /** The vectors in which all are known. */
+  readonly #complete = new WeakSet<Vector>();
 
-  /** The numbers of a vector, in which those at these positions are known. `reserve` gets the size of a new list. */
+  /** The numbers of a vector, in which those at these different positions are known. `reserve` gets the size of a new list. */
   numbersIn(vector: Vector, positions: Int32Array, reserve: (bytes: number) => void): Int32Array {
     const texts = vector.column.values as Texts;
     if (!this.#numbers.has(vector)) {
@@ -15,9 +17,11 @@ export class FieldTexts {
       reserve(4 * texts.length);
     }
     const numbers = this.#numbers.get(vector)!;
+    if (this.#complete.has(vector)) return numbers;
+    if (positions.length === texts.length) this.#complete.add(vector);
     for (let index = 0; index < positions.length; index++) {
       const at = positions[index]!;
-      if (numbers[at] === 0) numbers[at] = 1 + this.table.numberOf(texts.bytes, texts.startOf(at), texts.endOf(at));
+      if (numbers[at] === 0) numbers[at] = 1 + this.table.numberOf(texts.view, texts.startOf(at), texts.endOf(at));
     }
     return numbers;
   }

@@ -9,7 +9,7 @@ export type Numbers = Int32Array | Float64Array;
 export type Limits = readonly [min: number, max: number, first: number, last: number];
 
 /** Values of a zone. Times mostly ascend, so a range has most zones wholly inside or outside. */
-const ZONE = 512;
+export const ZONE = 512;
 
 /** NaN if one of the values is. */
 export function extremesOf(numbers: Numbers, positions: Int32Array, from: number, to: number): Interval {

@@ -81,13 +81,17 @@ export class Vector {
     if (this.#column === undefined) {
       this.#column = this.#owner.file().column(this.#path, this.#chunk);
       // With the starts of its texts and rows, which are made on demand.
-      const { uncompressedLength, values } = this.#chunk;
+      const { values } = this.#chunk;
       const starts =
         (this.#column.values instanceof Texts ? this.#column.values.length : 0) +
         (this.#isOneForEachRow ? 0 : values + this.#owner.rowCount);
-      this.#owner.reserve(uncompressedLength + 4 * starts);
+      this.#owner.reserve(this.#columnBytes + 4 * starts);
     }
     return this.#column;
+  }
+
+  get #columnBytes(): number {
+    return this.#chunk.hasDeltas ? 8 * this.count : this.#chunk.uncompressedLength;
   }
 
   /** Frees the strings that were decoded. */
@@ -134,11 +138,17 @@ export class Vector {
         : lookedUp<Numbers>(values, codes, values instanceof Int32Array ? Int32Array : Float64Array);
     // Times are needed only in this form.
     if (this.kind === 'micros' && this.#isOneForEachRow) {
-      this.#owner.reserve(-this.#chunk.uncompressedLength);
+      this.#owner.reserve(-this.#columnBytes);
       this.#column = undefined;
     }
     if (this.#numbers !== this.#column?.values) this.#owner.reserve(this.#numbers.byteLength);
     return this.#numbers;
+  }
+
+  /** See `zonesOf`. */
+  get zones(): Float64Array {
+    this.#zones ??= zonesOf(this.numbers);
+    return this.#zones;
   }
 
   /** This vector as all values of a field, if each row has exactly one. */
@@ -320,9 +330,8 @@ export class Vector {
     /** The end itself if it matches; otherwise NaN, which equals nothing. */
     const included = (end: number): number => (end >= least && end <= most && matches(end) ? end : Number.NaN);
     const { positions, owners } = this.valuesIn(rows);
-    this.#zones ??= zonesOf(this.numbers);
     const limits = [min, max, included(min), included(max)] as const;
-    return distinct(between(positions, owners, this.numbers, this.#zones, limits), rows, owners);
+    return distinct(between(positions, owners, this.numbers, this.zones, limits), rows, owners);
   }
 }
 

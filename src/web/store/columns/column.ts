@@ -1,3 +1,4 @@
+import { decodeDeltas } from './deltas.ts';
 import { bitWidth, type ColumnData, decodeRun, type Levels } from './levels.ts';
 import { type Chunk, decodePlain, pageContent, type Values } from './pages.ts';
 import { Texts } from './texts.ts';
@@ -34,7 +35,8 @@ export class Column {
       // A copy, so that the page is freed if its values are converted.
       return Buffer.from(run);
     });
-    if (chunk.dictionary === undefined) this.values = decodePlain(chunk.type, page, chunk.values);
+    if (chunk.hasDeltas) this.values = decodeDeltas(page, chunk.values);
+    else if (chunk.dictionary === undefined) this.values = decodePlain(chunk.type, page, chunk.values);
     else {
       const [size, from, to] = chunk.dictionary;
       this.values = decodePlain(chunk.type, pageContent(chunk, bytes.subarray(from, to)), size);
@@ -73,6 +75,7 @@ export class Column {
 
   /** The row of each value. */
   get owners(): Int32Array {
+    if (this.#depth === 0 && this.#chunk.values === this.#rowCount) return firstNumbers(this.#rowCount);
     if (this.#owners !== undefined) return this.#owners;
     const { starts } = this;
     const owners = new Int32Array(this.#chunk.values);
@@ -90,12 +93,12 @@ export class Column {
   /** Each value by itself, without codes. */
   all(): ColumnData['values'] {
     const { codes, values } = this;
-    if (!(values instanceof Texts))
-      return codes === undefined ? new Float64Array(values) : lookedUp(values, codes, Float64Array);
-    if (codes === undefined) return values;
+    if (codes === undefined)
+      return values instanceof Texts || values instanceof Float64Array ? values : new Float64Array(values);
+    if (!(values instanceof Texts)) return lookedUp(new Float64Array(values), codes, Float64Array);
     const all = new Texts();
     for (let at = 0; at < codes.length; at++)
-      all.add(values.bytes, values.startOf(codes[at]!), values.endOf(codes[at]!));
+      all.add(values.view, values.startOf(codes[at]!), values.endOf(codes[at]!));
     return all;
   }
 }

@@ -27,7 +27,7 @@ function differentTexts(texts: Texts, codes: Uint16Array): Texts | undefined {
   const sizeMax = Math.min(SIZE_MAX, texts.length >> 1);
   const known = new TextTable();
   for (let at = 0; at < texts.length; at++) {
-    const code = known.numberOf(texts.bytes, texts.startOf(at), texts.endOf(at));
+    const code = known.numberOf(texts.view, texts.startOf(at), texts.endOf(at));
     if (isTooMany(code, at, sizeMax)) return undefined;
     codes[at] = code;
   }

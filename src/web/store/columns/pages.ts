@@ -3,6 +3,7 @@ import { constants, zstdCompressSync, zstdDecompressSync } from 'node:zlib';
 import { crc32c } from '@node-rs/crc32';
 import { ByteWriter } from 'hyparquet-writer/src/bytewriter.js';
 import { writePageHeader } from 'hyparquet-writer/src/datapage.js';
+import { encodeDeltas } from './deltas.ts';
 import { dictionaryOf } from './dictionary.ts';
 import { aligned, bitWidth, type ColumnData, encodeRun, packBits, unpackBits } from './levels.ts';
 import type { Digits, Kind } from './shape.ts';
@@ -23,6 +24,8 @@ export interface Chunk extends Section, Digits {
   readonly type: PhysicalType;
   readonly uncompressedLength: number;
   readonly isCompressed: boolean;
+  /** See deltas.ts. Without it and without a dictionary, values are plain. */
+  readonly hasDeltas?: true;
   readonly entries: number;
   readonly values: number;
   /** Where the content of the data page begins in the chunk. */
@@ -54,6 +57,7 @@ export function encodeChunk(kind: Kind, data: ColumnData, depth: number, at: num
   const numbers = values instanceof Texts ? textDigits(kind, values) : numberFacts(kind, values);
   const type = physicalType(kind, numbers);
   const dictionary = type === 'BOOLEAN' ? undefined : dictionaryOf(values);
+  const deltas = dictionary === undefined ? deltasOf(type, values, numbers) : undefined;
   const width = 8 * (dictionary?.codes.BYTES_PER_ELEMENT ?? 2);
   // Searches read numbers and codes in place, which is several times faster than to decompress them.
   const isCompressed = values.length < definitions.length || (type === 'BYTE_ARRAY' && width > 8);
@@ -80,12 +84,12 @@ export function encodeChunk(kind: Kind, data: ColumnData, depth: number, at: num
   const content = Buffer.concat([
     ...(depth === 0 ? [] : withLength(encodeRun(repetitions, bitWidth(depth)))),
     ...withLength(encodeRun(definitions, bitWidth(2 * depth + 1))),
-    ...(dictionary === undefined ? [plain(type, values)] : [Buffer.of(width), encodeRun(dictionary.codes, width)]),
+    ...(dictionary ? [Buffer.of(width), encodeRun(dictionary.codes, width)] : [deltas ?? plain(type, values)]),
   ]);
   const dataAt = addPage(content, {
     data_page_header: {
       num_values: definitions.length,
-      encoding: dictionary === undefined ? 'PLAIN' : 'RLE_DICTIONARY',
+      encoding: dictionary ? 'RLE_DICTIONARY' : deltas ? 'DELTA_BINARY_PACKED' : 'PLAIN',
       definition_level_encoding: 'RLE',
       repetition_level_encoding: 'RLE',
     },
@@ -94,10 +98,18 @@ export function encodeChunk(kind: Kind, data: ColumnData, depth: number, at: num
   const counts = { entries: definitions.length, values: values.length };
   const chunk = { type, at, length, uncompressedLength, crc, isCompressed, ...counts, dataAt };
   return {
-    chunk: { ...chunk, ...(place && { dictionary: place }), ...numbers },
+    chunk: { ...chunk, ...(place && { dictionary: place }), ...(deltas && { hasDeltas: true }), ...numbers },
     pieces,
     values: dictionary?.values ?? values,
   };
+}
+
+/** Plain numbers are faster to read, so deltas must save half of their size. */
+function deltasOf(type: PhysicalType, values: ColumnData['values'], { min, max }: Partial<Chunk>): Buffer | undefined {
+  if ((type !== 'INT32' && type !== 'INT64') || !Number.isSafeInteger(min) || !Number.isSafeInteger(max))
+    return undefined;
+  const [size, spanMax] = type === 'INT32' ? [4, 2 ** 30] : [8, 2 ** 51];
+  return max! - min! < spanMax ? encodeDeltas(values as Float64Array, (values.length * size) / 2) : undefined;
 }
 
 function withLength(run: Buffer): Buffer[] {

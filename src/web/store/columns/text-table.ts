@@ -1,5 +1,5 @@
 import { randomInt } from 'node:crypto';
-import { Texts } from './texts.ts';
+import { areEqual, Texts, viewOf } from './texts.ts';
 
 /** Random, so that no records can be written whose texts all collide. */
 const SEED = randomInt(2 ** 30);
@@ -16,15 +16,16 @@ export class TextTable {
   }
 
   /** The number of a text, which is added if it is new; -1 if it may not be. */
-  numberOf(source: Uint8Array, from: number, to: number, mayAdd = true): number {
-    let hash = SEED;
-    let at = from;
-    for (; at + 3 < to; at += 4) {
-      const four = source[at]! | (source[at + 1]! << 8) | (source[at + 2]! << 16) | (source[at + 3]! << 24);
-      hash = Math.imul(hash ^ four, 0x85ebca6b);
+  numberOf(source: DataView, from: number, to: number, mayAdd = true): number {
+    let hash = Math.imul(SEED + to - from, 0x9e3779b1);
+    for (let at = from; at < to - 4; at += 4) {
+      hash = Math.imul(hash ^ source.getInt32(at, true), 0x85ebca6b);
       hash ^= hash >>> 15;
     }
-    for (; at < to; at++) hash = Math.imul(hash ^ source[at]!, 0x01000193);
+    let last = 0;
+    if (to - from >= 4) last = source.getInt32(to - 4, true);
+    else for (let at = from; at < to; at++) last = (last << 8) | source.getUint8(at);
+    hash = Math.imul(hash ^ last, 0x85ebca6b);
     hash = Math.imul(hash ^ (hash >>> 16), 0x7feb352d);
     hash ^= hash >>> 15;
     const slots = this.#slots;
@@ -43,16 +44,13 @@ export class TextTable {
 
   numberOfString(text: string): number {
     const bytes = Buffer.from(text);
-    return this.numberOf(bytes, 0, bytes.length);
+    return this.numberOf(viewOf(bytes), 0, bytes.length);
   }
 
-  #isAt(number: number, source: Uint8Array, from: number, to: number): boolean {
+  #isAt(number: number, source: DataView, from: number, to: number): boolean {
     const { texts } = this;
-    const { bytes } = texts;
-    let at = texts.startOf(number);
-    if (texts.endOf(number) - at !== to - from) return false;
-    for (let next = from; next < to; next++) if (bytes[at++] !== source[next]) return false;
-    return true;
+    const at = texts.startOf(number);
+    return texts.endOf(number) - at === to - from && areEqual(texts.view, at, source, from, to - from);
   }
 
   #grow(): void {

@@ -6,17 +6,17 @@ export class Texts {
   length = 0;
   /** May have room behind the last text, and is replaced when it grows. */
   bytes: Buffer;
+  /** The same bytes, for loops that take four at a time. */
+  view: DataView;
   /** Where the length of each text is, and the end of the last. */
   #starts: Int32Array;
 
   /** Takes over `count` encoded texts, or only the room. */
   constructor(bytes: Buffer = Buffer.allocUnsafe(64), count = 0) {
     const starts = new Int32Array(Math.max(8, count + 1));
-    for (let index = 0, at = 0; index < count; index++) {
-      at += 4 + (bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 24));
-      starts[index + 1] = at;
-    }
     this.bytes = bytes;
+    this.view = viewOf(bytes);
+    findStarts(this.view, starts, count);
     this.#starts = starts;
     this.length = count;
   }
@@ -37,12 +37,17 @@ export class Texts {
     return this.#starts[index + 1]!;
   }
 
-  add(source: Uint8Array, from: number, to: number): void {
-    let at = this.#reserve(to - from, 1);
-    const { bytes } = this;
-    if (to - from > LOOP_BYTES) bytes.set(source.subarray(from, to), at);
-    else for (let next = from; next < to; next++) bytes[at++] = source[next]!;
-    this.#close(to - from);
+  add(source: DataView, from: number, to: number): void {
+    const length = to - from;
+    const start = this.#reserve(length, 1);
+    const { view } = this;
+    if (length > LOOP_BYTES) this.bytes.set(new Uint8Array(source.buffer, source.byteOffset + from, length), start);
+    else if (length < 4) for (let at = 0; at < length; at++) view.setUint8(start + at, source.getUint8(from + at));
+    else {
+      for (let at = 0; at < length - 4; at += 4) view.setInt32(start + at, source.getInt32(from + at, true), true);
+      view.setInt32(start + length - 4, source.getInt32(to - 4, true), true);
+    }
+    this.#close(length);
   }
 
   /** An unpaired surrogate becomes U+FFFD. */
@@ -65,20 +70,39 @@ export class Texts {
       const larger = Buffer.allocUnsafe(Math.max(2 * this.bytes.length, at + byteCount));
       larger.set(this.encoded);
       this.bytes = larger;
+      this.view = viewOf(larger);
     }
     if (this.length + count >= this.#starts.length) this.#starts = grown(this.#starts, this.length + count + 1);
     return at;
   }
 
   #close(length: number): void {
-    const { bytes } = this;
     const at = this.#starts[this.length]!;
-    bytes[at] = length;
-    bytes[at + 1] = length >> 8;
-    bytes[at + 2] = length >> 16;
-    bytes[at + 3] = length >> 24;
+    this.view.setInt32(at, length, true);
     this.#starts[++this.length] = at + 4 + length;
   }
+}
+
+function findStarts(view: DataView, starts: Int32Array, count: number): void {
+  for (let index = 0, at = 0; index < count; index++) {
+    at += 4 + view.getInt32(at, true);
+    starts[index + 1] = at;
+  }
+}
+
+export function viewOf({ buffer, byteOffset, byteLength }: Uint8Array): DataView {
+  return new DataView(buffer, byteOffset, byteLength);
+}
+
+/** The last four bytes may overlap those before them, which saves a loop for the rest. */
+export function areEqual(a: DataView, aFrom: number, b: DataView, bFrom: number, length: number): boolean {
+  if (length < 4) {
+    for (let at = 0; at < length; at++) if (a.getUint8(aFrom + at) !== b.getUint8(bFrom + at)) return false;
+    return true;
+  }
+  for (let at = 0; at < length - 4; at += 4)
+    if (a.getInt32(aFrom + at, true) !== b.getInt32(bFrom + at, true)) return false;
+  return a.getInt32(aFrom + length - 4, true) === b.getInt32(bFrom + length - 4, true);
 }
 
 /** A copy with twice the room, or with `length` if that is more. */

@@ -8,7 +8,7 @@ import { listDepth, type Path, type Shape } from '../columns/shape.ts';
 
 export const MAGIC = 'PAR1';
 /** Raise this when columns or words change. Parts of another format are built again. */
-export const FORMAT = 11;
+export const FORMAT = 12;
 /** The magic number, the length and checksum of the description, and the checksum of Parquet's footer. */
 export const HEAD_BYTES = 16;
 /** Maximum size of the descriptions that a thread keeps. */

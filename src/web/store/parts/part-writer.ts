@@ -188,14 +188,14 @@ function columnOrders(count: number): Uint8Array {
 }
 
 function columnMetadata(names: string[], chunk: Chunk, at: number): Metadata['row_groups'][number]['columns'][number] {
-  const { type, dictionary, entries, values, min, max } = chunk;
+  const { type, dictionary, hasDeltas, entries, values, min, max } = chunk;
   const bound = (value: number): number | bigint => (type === 'INT64' ? BigInt(value) : value);
   const hasBounds = min !== undefined && max !== undefined && type !== 'DOUBLE';
   return {
     file_offset: BigInt(at),
     meta_data: {
       type,
-      encodings: dictionary === undefined ? ['PLAIN', 'RLE'] : ['PLAIN', 'RLE', 'RLE_DICTIONARY'],
+      encodings: dictionary ? ['PLAIN', 'RLE', 'RLE_DICTIONARY'] : [hasDeltas ? 'DELTA_BINARY_PACKED' : 'PLAIN', 'RLE'],
       path_in_schema: names,
       codec: chunk.isCompressed ? 'ZSTD' : 'UNCOMPRESSED',
       num_values: BigInt(entries),

@@ -3,6 +3,7 @@
 import { isUtf8 } from 'node:buffer';
 import { DELETE_MARKS, exactNumber } from '../../../decoding/index.ts';
 import { LIMITS, VECTOR_LENGTH_MIN } from '../columns/shape.ts';
+import { areEqual, viewOf } from '../columns/texts.ts';
 import type { Field } from './field.ts';
 import { type RowBuilder, WholeDouble } from './row-builder.ts';
 
@@ -27,7 +28,8 @@ const KINDS = ['string', 'integer', 'double', 'boolean', 'object'] as const;
 class Name {
   readonly text: string;
   /** With its quotes. */
-  readonly bytes: Buffer;
+  readonly bytes: DataView;
+  readonly length: number;
   /** The first byte of a text that makes the record one of Debezium's deletes. */
   readonly deleteMark: number;
   readonly parent: Name | undefined;
@@ -45,7 +47,8 @@ class Name {
 
   constructor(parent: Name | undefined, text: string, isItem = false) {
     this.text = text;
-    this.bytes = Buffer.from(`"${text}"`);
+    this.bytes = viewOf(Buffer.from(`"${text}"`));
+    this.length = this.bytes.byteLength;
     this.deleteMark = codeOf(DELETE_MARKS.find(({ field }) => field === text)?.text ?? '\0');
     this.parent = parent;
     this.depth = (parent?.depth ?? 0) + 1;
@@ -68,6 +71,9 @@ export class JsonRows {
   #objectCount = 0;
   /** All bits of the bytes in strings. */
   #bits = 0;
+  /** All of the memory in which the record is, and where it begins. The records of a batch share it. */
+  #memory: DataView = new DataView(new ArrayBuffer(0));
+  #start = 0;
 
   constructor(rows: RowBuilder, name: string) {
     this.#rows = rows;
@@ -82,12 +88,14 @@ export class JsonRows {
     const last = lastSign(bytes);
     if (root.field === undefined || last < 1 || bytes[0] !== OPEN || bytes[last] !== CLOSE) return false;
     this.#count = this.#bits = 0;
+    if (bytes.buffer !== this.#memory.buffer) this.#memory = new DataView(bytes.buffer);
+    this.#start = bytes.byteOffset;
     if (this.#value(root, bytes, 0, last) !== last + 1 || (this.#bits > 0x7f && !isUtf8(bytes))) return false;
-    this.#addNoted(bytes);
+    this.#addNoted();
     return true;
   }
 
-  #addNoted(bytes: Buffer): void {
+  #addNoted(): void {
     const rows = this.#rows;
     const slots = this.#slots;
     slots[0] = rows.rowCount;
@@ -98,7 +106,10 @@ export class JsonRows {
       const slot = slots[level]!;
       if (kind === TEXT) {
         const from = numbers[at]! | 0;
-        field!.cellsOf('string').addText(slot).add(bytes, from, ends[at]!);
+        field!
+          .cellsOf('string')
+          .addText(slot)
+          .add(this.#memory, this.#start + from, this.#start + ends[at]!);
         size += 4 + ends[at]! - from;
       } else if (kind <= OBJECT) {
         field!.cellsOf(KINDS[kind]!).addNumber(slot, numbers[at]!);
@@ -141,7 +152,7 @@ export class JsonRows {
     if (bytes[at] === CLOSE) return at + 1;
     for (let before: Name | undefined; ; at = skipSpace(bytes, at + 1, last)) {
       let name = before === undefined ? parent.first : before.next;
-      if (name === undefined || after(name.bytes, bytes, at, last) === GIVEN_UP) {
+      if (name === undefined || !this.#isAt(name, at, last)) {
         name = this.#nameAt(parent, bytes, at, last);
         if (before === undefined) parent.first = name;
         else before.next = name;
@@ -149,7 +160,7 @@ export class JsonRows {
       if (name === undefined || name.seenIn === object) return GIVEN_UP;
       name.seenIn = object;
       before = name;
-      at = skipSpace(bytes, at + name.bytes.length, last);
+      at = skipSpace(bytes, at + name.length, last);
       if (bytes[at] !== COLON) return GIVEN_UP;
       at = this.#value(name, bytes, skipSpace(bytes, at + 1, last), last);
       if (at === GIVEN_UP || at > last) return GIVEN_UP;
@@ -168,7 +179,11 @@ export class JsonRows {
       parent.nested.set(text, new Name(parent, text));
     const name = parent.nested.get(text);
     // Bytes that are no UTF-8 differ from those of their text.
-    return name !== undefined && after(name.bytes, bytes, at, last) !== GIVEN_UP ? name : undefined;
+    return name !== undefined && this.#isAt(name, at, last) ? name : undefined;
+  }
+
+  #isAt({ bytes, length }: Name, at: number, last: number): boolean {
+    return at + length <= last && areEqual(bytes, 0, this.#memory, this.#start + at, length);
   }
 
   #list(name: Name, bytes: Buffer, from: number, last: number): number {
@@ -193,6 +208,7 @@ export class JsonRows {
     let bits = 0;
     let hasEscapes = false;
     let at = from + 1;
+    while (at + 4 <= last && arePlain(this.#memory.getInt32(this.#start + at, true))) at += 4;
     for (; at < last; at++) {
       const byte = bytes[at]!;
       bits |= byte;
@@ -238,6 +254,12 @@ export class JsonRows {
     this.#note(name, at > point ? DOUBLE : INTEGER, start > from ? -value : value);
     return at;
   }
+}
+
+/** Whether four bytes are ASCII, and none is a control, a quote or a backslash. Each of these makes its subtraction borrow. */
+function arePlain(four: number): boolean {
+  const borrows = (four - 0x20202020) | ((four ^ 0x22222222) - 0x01010101) | ((four ^ 0x5c5c5c5c) - 0x01010101);
+  return ((four | borrows) & 0x80808080) === 0;
 }
 
 function isDigit(byte: number): boolean {

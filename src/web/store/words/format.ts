@@ -4,12 +4,22 @@
 //         several blocks; and the first word of each block as in `Texts`
 // lengths for each text its number of words that count for scores, up to 255; nothing if all have the same
 // block   words in the order of their bytes, each with:
-//           varint  the number of bytes that it shares with the word before it in the block
-//           varint  the number of its other bytes, and these
-//           varint  twice the number of its texts, plus 1 if it has different positions in them
+//           varint  8 times the number of bytes that it shares with the word before it in the block, plus its flags
+//           varint  its length, unless SAME_LENGTH
+//           bytes   its other bytes; with HEX, two digits in each, the first in the low bits
+//           varint  twice the number of its texts, plus 1 if it has different positions in them; not with SAME_PLACE
 //           varint  the size of the list of its texts, unless it has only one
 //           list    a bitmap if `isBitmap`; otherwise varints: the first text, and the gaps to the others
-//           bytes   its position among the words of each text, or the one that it has in all
+//           bytes   its position among the words of each text, or the one that it has in all; not with SAME_PLACE
+
+/**
+ * The flags of a word, for ids, which are most of the words of a log. SAME_LENGTH: as the word before it.
+ * SAME_PLACE: it is in one text, at the position that the block has named last.
+ */
+export const HEX = 1;
+export const SAME_LENGTH = 2;
+export const SAME_PLACE = 4;
+export const HEX_DIGITS = Buffer.from('0123456789abcdef');
 
 /** The position of a word that a text has several times, or behind this many others. */
 export const NO_POSITION = 255;

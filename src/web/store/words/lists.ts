@@ -1,5 +1,5 @@
 // Decodes the blocks of words, and the lists of their texts: see format.ts.
-import { bitmapBytes, isBitmap, NO_POSITION } from './format.ts';
+import { bitmapBytes, HEX, HEX_DIGITS, isBitmap, NO_POSITION, SAME_LENGTH, SAME_PLACE } from './format.ts';
 import { compareBytes } from './sorting.ts';
 
 /** The word that `visitBlock` has reached. It has more bytes than any. */
@@ -44,20 +44,34 @@ export function visitBlock(
   visit: (list: List) => void,
   isWanted: (length: number) => boolean,
 ): boolean {
+  let length = 0;
+  let positionsAt = 0;
+  let positionsEnd = 0;
   for (let at = 0; at < block.length;) {
-    let length = numberAt(block, at);
-    const more = numberAt(block, end);
-    for (at = end; at < end + more; at++) word[length++] = block[at]!;
-    const head = numberAt(block, at);
+    const flags = numberAt(block, at);
+    if ((flags & SAME_LENGTH) === 0) length = numberAt(block, end);
+    at = end;
+    if ((flags & HEX) === 0) for (let next = flags >> 3; next < length; next++) word[next] = block[at++]!;
+    else
+      for (let next = flags >> 3; next < length; next += 2) {
+        word[next] = HEX_DIGITS[block[at]! & 15]!;
+        word[next + 1] = HEX_DIGITS[block[at++]! >> 4]!;
+      }
+    end = at;
+    const head = (flags & SAME_PLACE) === 0 ? numberAt(block, at) : 2;
     const count = head >> 1;
     const single = end;
     const size = numberAt(block, single);
     const from = count === 1 ? single : end;
     const to = count === 1 ? end : end + size;
-    at = to + ((head & 1) === 1 ? count : 1);
+    at = to;
+    if ((flags & SAME_PLACE) === 0) {
+      positionsAt = to;
+      positionsEnd = at += (head & 1) === 1 ? count : 1;
+    }
     const order = compareBytes(word, 0, isPrefix ? Math.min(length, wanted.length) : length, wanted, 0, wanted.length);
     if (order === 0 && isWanted(length))
-      visit({ count, bytes: block.subarray(from, to), positions: block.subarray(to, at) });
+      visit({ count, bytes: block.subarray(from, to), positions: block.subarray(positionsAt, positionsEnd) });
     if (order > 0 || (order === 0 && !isPrefix)) return false;
   }
   return true;

@@ -5,23 +5,26 @@ import { type Found, type List, textsOf } from './lists.ts';
 
 const ANYWHERE = 0x7fff;
 export const NO_PLACE = -1;
-/** The number of bits that are set in each byte. */
-const BITS = new Uint8Array(256).map((_, byte) => byte.toString(2).replaceAll('0', '').length);
 
 /** Each list comes with the position of its word in the phrase. */
 export function phraseIn(lists: [List, number][], textCount: number): Found {
   lists.sort(([a], [b]) => a.count - b.count);
   const [first] = lists[0]!;
+  // The words of a log's template are in the same texts at the same positions, so that one stands for all.
+  const startOf = ([{ positions }, at]: [List, number]): number =>
+    positions.length === 1 && positions[0] !== NO_POSITION ? positions[0]! - at : Number.NaN;
+  const start = startOf(lists[0]!);
+  const isSame = ({ count, bytes }: List): boolean => count === first.count && Buffer.compare(bytes, first.bytes) === 0;
+  const others = start >= 0 ? lists.filter((each) => startOf(each) !== start || !isSame(each[0])) : lists;
   const texts = textsOf(first, textCount);
-  const starts = new Int16Array(texts.length).fill(ANYWHERE);
+  const starts = new Int16Array(texts.length).fill(start >= 0 ? start : ANYWHERE);
   const doubts = new Uint8Array(texts.length);
   let count = texts.length;
-  for (const [list, at] of lists) {
-    // The words of a log's templates are in the same texts, and their lists need not be decoded again.
-    const isSame = count === first.count && list.count === count && Buffer.compare(list.bytes, first.bytes) === 0;
-    let places = firstNumbers(count);
-    if (!isSame && isBitmap(list.count, textCount)) places = placesInBitmap(texts, count, list.bytes);
-    else if (!isSame) places = placesIn(texts, count, textsOf(list, textCount));
+  for (const [list, at] of others) {
+    let places: Int32Array;
+    if (count === first.count && isSame(list)) places = firstNumbers(count);
+    else if (isBitmap(list.count, textCount)) places = placesInBitmap(texts, count, list.bytes);
+    else places = placesIn(texts, count, textsOf(list, textCount));
     count = keepAligned({ texts, starts, doubts }, count, places, list.positions, at);
   }
   const found = texts.subarray(0, count);
@@ -31,17 +34,23 @@ export function phraseIn(lists: [List, number][], textCount: number): Found {
   };
 }
 
-function hasBit(bitmap: Uint8Array, at: number): boolean {
-  return (bitmap[at >> 3]! & (1 << (at & 7))) !== 0;
+function bitCount(bits: number): number {
+  const pairs = (bits - ((bits >>> 1) & 0x55555555)) | 0;
+  const fours = (pairs & 0x33333333) + ((pairs >>> 2) & 0x33333333);
+  return Math.imul((fours + (fours >>> 4)) & 0x0f0f0f0f, 0x01010101) >>> 24;
 }
 
-/** Where each of the first `count` texts stands in a list, or NO_PLACE. */
+/** Where each of the first `count` texts stands in a list, or NO_PLACE. It has no branch that depends on a text. */
 function placesInBitmap(texts: Int32Array, count: number, bitmap: Uint8Array): Int32Array {
+  const cells = new Int32Array((bitmap.length + 3) >> 2);
+  new Uint8Array(cells.buffer).set(bitmap);
+  const before = new Int32Array(cells.length);
+  for (let at = 1; at < cells.length; at++) before[at] = before[at - 1]! + bitCount(cells[at - 1]!);
   const places = new Int32Array(count);
-  for (let at = 0, byte = 0, before = 0; at < count; at++) {
+  for (let at = 0; at < count; at++) {
     const text = texts[at]!;
-    for (; byte < text >> 3; byte++) before += BITS[bitmap[byte]!]!;
-    places[at] = hasBit(bitmap, text) ? before + BITS[bitmap[byte]! & ((1 << (text & 7)) - 1)]! : NO_PLACE;
+    const cell = cells[text >> 5]!;
+    places[at] = (before[text >> 5]! + bitCount(cell & ~(-1 << text))) | (((cell >>> text) & 1) - 1);
   }
   return places;
 }

@@ -1,63 +1,104 @@
+import { firstNumbers } from '../columns/column.ts';
 import type { Texts } from '../columns/texts.ts';
 
 /** Fewer texts are sorted by comparing them. */
 const RADIX_MIN = 20;
 
-/** The numbers of different texts in the order of their bytes. A radix sort, beginning with the first byte. */
+/**
+ * The numbers of different texts without a zero byte, in the order of their bytes. A radix sort, beginning with the first
+ * byte. Four bytes of each text move with its number, because the texts are scattered in memory.
+ */
 export function sortedTexts(texts: Texts): Int32Array {
-  const order = new Int32Array(texts.length);
-  for (let at = 0; at < order.length; at++) order[at] = at;
-  const moved = new Int32Array(order.length);
-  const digits = new Uint16Array(order.length);
-  const ends = new Int32Array(258);
-  const { bytes } = texts;
-  const pending = [0, order.length, 0];
+  const { length } = texts;
+  const lists = { order: firstNumbers(length).slice(), keys: new Int32Array(length) };
+  const spare = { order: new Int32Array(length), keys: new Int32Array(length) };
+  const ends = new Int32Array(256);
+  const pending = [0, length, 0];
   while (pending.length > 0) {
     const depth = pending.pop()!;
     const to = pending.pop()!;
     const from = pending.pop()!;
-    if (to - from < RADIX_MIN) {
-      insertEach(texts, order, from, to, depth);
-      continue;
-    }
-    let least = 256;
-    let most = 0;
-    for (let at = from; at < to; at++) {
-      const place = texts.startOf(order[at]!) + depth;
-      // A text that has ended comes first.
-      const digit = place < texts.endOf(order[at]!) ? bytes[place]! + 1 : 0;
-      digits[at] = digit;
-      ends[digit]!++;
-      least = Math.min(least, digit);
-      most = Math.max(most, digit);
-    }
-    for (let digit = least, start = from; digit <= most; digit++) {
-      const count = ends[digit]!;
-      if (count > 1) pending.push(start, start + count, depth + 1);
-      ends[digit] = start;
-      start += count;
-    }
-    for (let at = from; at < to; at++) moved[ends[digits[at]!]!++] = order[at]!;
-    for (let at = from; at < to; at++) order[at] = moved[at]!;
-    for (let digit = least; digit <= most; digit++) ends[digit] = 0;
+    if (depth % 4 === 0) readKeys(texts, lists, from, to, depth);
+    if (to - from < RADIX_MIN) insertEach(texts, lists, from, to);
+    else splitByByte(lists, spare, ends, from, to, depth, pending);
   }
-  return order;
+  return lists.order;
 }
 
-function insertEach(texts: Texts, order: Int32Array, from: number, to: number, depth: number): void {
-  const { bytes } = texts;
+interface Lists {
+  readonly order: Int32Array;
+  /** For each of `order`, four bytes of its text. The first is the highest, and those behind the end are 0. */
+  readonly keys: Int32Array;
+}
+
+function readKeys(texts: Texts, { order, keys }: Lists, from: number, to: number, depth: number): void {
+  const { bytes, view } = texts;
+  for (let at = from; at < to; at++) {
+    const start = texts.startOf(order[at]!) + depth;
+    const end = texts.endOf(order[at]!);
+    let key = 0;
+    if (start + 4 <= end) key = view.getInt32(start);
+    else for (let next = start; next < end; next++) key |= bytes[next]! << (24 - 8 * (next - start));
+    keys[at] = key;
+  }
+}
+
+/** Adds the ranges that need more sorting to `pending`. `ends` is all 0 before and afterwards. */
+function splitByByte(
+  { order, keys }: Lists,
+  spare: Lists,
+  ends: Int32Array,
+  from: number,
+  to: number,
+  depth: number,
+  pending: number[],
+): void {
+  const shift = 24 - 8 * (depth % 4);
+  let least = 255;
+  let most = 0;
+  for (let at = from; at < to; at++) {
+    const byte = (keys[at]! >> shift) & 255;
+    ends[byte]!++;
+    least = Math.min(least, byte);
+    most = Math.max(most, byte);
+  }
+  for (let byte = least, start = from; byte <= most; byte++) {
+    const count = ends[byte]!;
+    if (count > 1) pending.push(start, start + count, depth + 1);
+    ends[byte] = start;
+    start += count;
+  }
+  for (let at = from; at < to; at++) {
+    const place = ends[(keys[at]! >> shift) & 255]!++;
+    spare.order[place] = order[at]!;
+    spare.keys[place] = keys[at]!;
+  }
+  for (let at = from; at < to; at++) {
+    order[at] = spare.order[at]!;
+    keys[at] = spare.keys[at]!;
+  }
+  for (let byte = least; byte <= most; byte++) ends[byte] = 0;
+}
+
+function insertEach(texts: Texts, { order, keys }: Lists, from: number, to: number): void {
   for (let next = from + 1; next < to; next++) {
     const own = order[next]!;
-    const start = texts.startOf(own) + depth;
-    const end = texts.endOf(own);
+    const key = keys[next]!;
     let at = next;
     for (; at > from; at--) {
-      const other = order[at - 1]!;
-      if (compareBytes(bytes, texts.startOf(other) + depth, texts.endOf(other), bytes, start, end) < 0) break;
-      order[at] = other;
+      const other = keys[at - 1]!;
+      if (other === key ? isBefore(texts, order[at - 1]!, own) : other >>> 0 < key >>> 0) break;
+      order[at] = order[at - 1]!;
+      keys[at] = other;
     }
     order[at] = own;
+    keys[at] = key;
   }
+}
+
+function isBefore(texts: Texts, a: number, b: number): boolean {
+  const { bytes } = texts;
+  return compareBytes(bytes, texts.startOf(a), texts.endOf(a), bytes, texts.startOf(b), texts.endOf(b)) < 0;
 }
 
 /** For short texts, this is several times faster than `Buffer.compare`. */

@@ -8,7 +8,7 @@ import {
   WORD_LENGTH_MAX,
 } from '../../values/index.ts';
 import { TextTable } from '../columns/text-table.ts';
-import { grown } from '../columns/texts.ts';
+import { grown, type Texts, viewOf } from '../columns/texts.ts';
 
 /** What a byte is to an analyzer. Only the analyzer itself reads those that are HARD. */
 const [LETTER, DIGIT, CONNECTOR, CAPITAL, JOINS_LETTERS, JOINS_DIGITS, HARD] = [1, 2, 4, 8, 16, 32, 64];
@@ -43,18 +43,21 @@ export class Splitter {
   #count = 0;
   readonly #analyzer: Analyzer;
   readonly #classes: Uint8Array;
-  readonly #small = new Uint8Array(WORD_LENGTH_MAX);
+  readonly #small = viewOf(new Uint8Array(WORD_LENGTH_MAX));
 
   constructor(analyzer: Analyzer) {
     this.#analyzer = analyzer;
     this.#classes = classesOf(analyzer);
   }
 
-  /** Returns the number of tokens. */
-  split(bytes: Buffer, from: number, to: number): number {
+  /** Returns the number of tokens in one of the texts. */
+  split(texts: Texts, index: number): number {
+    const { bytes } = texts;
+    const from = texts.startOf(index);
+    const to = texts.endOf(index);
     this.#count = 0;
     const date = mayBeDate(bytes, from, to) ? bytes.toString('utf8', from, to) : undefined;
-    if ((date === undefined || isText(date)) && !this.#addWords(bytes, from, to)) {
+    if ((date === undefined || isText(date)) && !this.#addWords(texts, from, to)) {
       this.#count = 0;
       this.#analyze(bytes, from, to);
       this.#add(this.tokens.numberOfString(COLOUR_MARK));
@@ -64,7 +67,7 @@ export class Splitter {
   }
 
   /** False if the text has a colour, which can be in the middle of a word. */
-  #addWords(bytes: Buffer, from: number, to: number): boolean {
+  #addWords({ bytes, view }: Texts, from: number, to: number): boolean {
     const classes = this.#classes;
     for (let at = from; at < to;) {
       const start = at;
@@ -91,7 +94,7 @@ export class Splitter {
         for (; at < to && bytes[at] !== SPACE; at++) if (bytes[at] === ESCAPE) return false;
         this.#analyze(bytes, start, at);
       } else if ((seen & CAPITAL) !== 0) this.#addInSmall(bytes, start, at);
-      else if (seen !== CONNECTOR) this.#add(this.tokens.numberOf(bytes, start, at));
+      else if (seen !== CONNECTOR) this.#add(this.tokens.numberOf(view, start, at));
     }
     return true;
   }
@@ -100,7 +103,7 @@ export class Splitter {
     const small = this.#small;
     const classes = this.#classes;
     for (let at = from; at < to; at++)
-      small[at - from] = bytes[at]! + ((classes[bytes[at]!]! & CAPITAL) === 0 ? 0 : 32);
+      small.setUint8(at - from, bytes[at]! + ((classes[bytes[at]!]! & CAPITAL) === 0 ? 0 : 32));
     this.#add(this.tokens.numberOf(small, 0, to - from));
   }
 

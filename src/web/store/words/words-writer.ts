@@ -2,12 +2,26 @@ import { crc32c } from '@node-rs/crc32';
 import { type Analyzer, COLOUR_MARK, DATE_MARK, isStopWord, stemOf } from '../../values/index.ts';
 import { TextTable } from '../columns/text-table.ts';
 import { grown, Texts } from '../columns/texts.ts';
-import { bitmapBytes, filterBits, filterCell, filterCells, filterHash, isBitmap, NO_POSITION } from './format.ts';
+import {
+  bitmapBytes,
+  filterBits,
+  filterCell,
+  filterCells,
+  filterHash,
+  HEX,
+  HEX_DIGITS,
+  isBitmap,
+  NO_POSITION,
+  SAME_LENGTH,
+  SAME_PLACE,
+} from './format.ts';
 import { sortedTexts } from './sorting.ts';
 import { Splitter } from './splitter.ts';
 
 /** A block ends when it has this size. A look-up reads one block. */
 const BLOCK_BYTES = 2_048;
+/** By byte: its value as a hexadecimal digit, or -1. */
+const NIBBLES = new Int8Array(256).map((_, byte) => HEX_DIGITS.indexOf(byte));
 
 export interface EncodedWords {
   readonly index: Buffer;
@@ -49,7 +63,7 @@ function occurrencesIn(texts: Texts, analyzer: Analyzer): Occurrences {
   const uncounted: number[] = [];
   const words = (stems ?? splitter.tokens).texts;
   for (let text = 0; text < texts.length; text++) {
-    const count = splitter.split(texts.bytes, texts.startOf(text), texts.endOf(text));
+    const count = splitter.split(texts, text);
     const { found } = splitter;
     const tokens = splitter.tokens.texts;
     while (stems !== undefined && stemOfToken.length < tokens.length)
@@ -110,6 +124,8 @@ class BlockWriter {
   #at = 0;
   #blockAt = 0;
   #before = 0;
+  /** The position that the block has named last; -1 if that was no single one. */
+  #position = -1;
 
   constructor(words: Texts, occurrences: Int32Array, textCount: number) {
     this.#words = words;
@@ -124,11 +140,18 @@ class BlockWriter {
     const count = to - from;
     // A long list begins a block, so that a look-up of its neighbors does not read it.
     if (this.#at - this.#blockAt >= BLOCK_BYTES || count > BLOCK_BYTES) this.#endBlock();
-    this.#addWord(word);
     const occurrences = this.#occurrences;
+    const position = occurrences[from]! & 255;
+    const isSamePlace = count === 1 && position === this.#position;
+    this.#addWord(word, isSamePlace ? SAME_PLACE : 0);
+    if (isSamePlace) {
+      this.#addNumber(occurrences[from]! >>> 8);
+      return;
+    }
     let differing = 0;
     for (let at = from + 1; at < to; at++) differing |= occurrences[at]! ^ occurrences[from]!;
     const hasPositions = (differing & 255) !== 0;
+    this.#position = hasPositions ? -1 : position;
     this.#addNumber(2 * count + (hasPositions ? 1 : 0));
     if (count === 1) this.#addNumber(occurrences[from]! >>> 8);
     else if (isBitmap(count, this.#textCount)) this.#addBitmap(from, to);
@@ -145,25 +168,30 @@ class BlockWriter {
     return { index, blocks: this.#bytes.subarray(0, this.#at), blockCount, filterCells: filter.length };
   }
 
-  #addWord(word: number): void {
+  #addWord(word: number, given: number): void {
     const words = this.#words;
     const source = words.bytes;
-    let from = words.startOf(word);
+    const start = words.startOf(word);
     const to = words.endOf(word);
-    if (this.#at === this.#blockAt) this.#firstWords.add(source, from, to);
-    else
-      for (
-        let at = words.startOf(this.#before), end = words.endOf(this.#before);
-        at < end && source[at] === source[from];
-        at++
-      )
-        from++;
+    let from = start;
+    let flags = given;
+    if (this.#at === this.#blockAt) this.#firstWords.add(words.view, from, to);
+    else {
+      let at = words.startOf(this.#before);
+      const end = words.endOf(this.#before);
+      if (end - at === to - start) flags |= SAME_LENGTH;
+      for (; at < end && source[at] === source[from]; at++) from++;
+    }
     this.#before = word;
-    this.#addNumber(from - words.startOf(word));
-    this.#addNumber(to - from);
+    let hexEnd = from;
+    while (hexEnd < to && NIBBLES[source[hexEnd]!]! >= 0) hexEnd++;
+    this.#addNumber(8 * (from - start) + flags + (hexEnd === to ? HEX : 0));
+    if ((flags & SAME_LENGTH) === 0) this.#addNumber(to - start);
     const bytes = this.#bytes;
     let at = this.#at;
-    while (from < to) bytes[at++] = source[from++]!;
+    if (hexEnd < to) while (from < to) bytes[at++] = source[from++]!;
+    for (; from < to; from += 2)
+      bytes[at++] = NIBBLES[source[from]!]! | (from + 1 < to ? NIBBLES[source[from + 1]!]! << 4 : 0);
     this.#at = at;
   }
 
@@ -200,5 +228,6 @@ class BlockWriter {
     if (this.#at === this.#blockAt) return;
     this.#blocks.push(this.#at, crc32c(this.#bytes.subarray(this.#blockAt, this.#at)));
     this.#blockAt = this.#at;
+    this.#position = -1;
   }
 }
