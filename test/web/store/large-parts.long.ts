@@ -36,12 +36,14 @@ test('searches that follow each other in large parts answer as a plain loop does
         { term: { 'level.keyword': round < 6 ? 'error' : 'warn' } },
         { match_phrase: { message: MESSAGES[dice.below(MESSAGES.length)] } },
       ][round % 3];
-      const hours = { field: 'time', fixed_interval: '20m', time_zone: 'Europe/Berlin' };
+      const interval = ['20m', '1h', '2d', '1m'][round % 4];
+      const hours = { field: 'time', fixed_interval: interval, time_zone: 'Europe/Berlin' };
       const body = {
         size: 0,
         query: { bool: { must, filter: { range: { time } } } },
         aggs: {
           users: { terms: { field: 'user.keyword', size: 40 } },
+          places: { histogram: { field: '_offset', interval: 1_500 } },
           hours: { date_histogram: hours, aggs: { ms: { stats: { field: 'ms' } } } },
         },
       };

@@ -72,7 +72,10 @@ export function autoDateHistogram(options: Options, source: ValueSource, buckets
         const groups = rowsByKey(source, table, rows.subarray(at, at + STEP_ROWS), grids[state.level]!.startOf);
         if (groups === undefined) return false;
         for (const [key, own] of groups) buckets.addRowsTo(state.buckets, key, table, own);
-        widen(state, groups.keys());
+        widen(
+          state,
+          groups.map(([key]) => key),
+        );
       }
       return true;
     },

@@ -2,7 +2,7 @@ import type { Leaf } from '../../values/index.ts';
 import type { Document } from '../document/document.ts';
 import { type JsonObject, Options } from '../request/json-object.ts';
 import { SearchError } from '../request/search-error.ts';
-import { groupRows } from '../table/groups.ts';
+import { type Group, groupRows } from '../table/groups.ts';
 import type { Rows } from '../table/rows.ts';
 import type { Table } from '../table/table.ts';
 import { calendarGrid, durationMs, fixedGrid, type Grid, type Unit } from '../time/calendar.ts';
@@ -150,7 +150,7 @@ export function rowsByKey(
   table: Table,
   rows: Rows,
   startOf: Grid['startOf'],
-): ReadonlyMap<number, Rows> | undefined {
+): readonly Group<number>[] | undefined {
   const vectors = source.vectors(table);
   const ofLeaf = (leaf: Leaf): number | undefined => {
     const value = timeIn(leaf);

@@ -37,11 +37,23 @@ function addNumber(stats: Stats, value: number): void {
   if (value > stats.max) stats.max = value;
 }
 
-/** As `addNumber` for each. Variables stay in the processor's registers, and fields do not. */
+/** Few enough to stay in the processor's cache. */
+const gathered = new Float64Array(1_024);
+
+/** As `addNumber` for each. A loop that only fetches the values waits for several of them at once. */
 function addNumbers(stats: Stats, numbers: Int32Array | Float64Array, positions: Int32Array): void {
+  for (let from = 0; from < positions.length; from += gathered.length) {
+    const count = Math.min(gathered.length, positions.length - from);
+    for (let at = 0; at < count; at++) gathered[at] = numbers[positions[from + at]!]!;
+    addGathered(stats, count);
+  }
+}
+
+/** Variables stay in the processor's registers, and fields do not. */
+function addGathered(stats: Stats, length: number): void {
   let { count, sum, lost, squares, min, max } = stats;
-  for (let index = 0; index < positions.length; index++) {
-    const value = numbers[positions[index]!]!;
+  for (let at = 0; at < length; at++) {
+    const value = gathered[at]!;
     if (!Number.isFinite(value)) continue;
     count++;
     lost += lostIn(sum, value);
@@ -50,7 +62,12 @@ function addNumbers(stats: Stats, numbers: Int32Array | Float64Array, positions:
     if (value < min) min = value;
     if (value > max) max = value;
   }
-  Object.assign(stats, { count, sum, lost, squares, min, max });
+  stats.count = count;
+  stats.sum = sum;
+  stats.lost = lost;
+  stats.squares = squares;
+  stats.min = min;
+  stats.max = max;
 }
 
 /** A metric over numbers. For dates, results that are times are also formatted. Other text is ignored. */

@@ -1,6 +1,6 @@
 import type { Leaf } from '../../values/index.ts';
-import { extremesOf, type Numbers } from './numbers.ts';
-import { type Rows, sortedByGroup, union } from './rows.ts';
+import { extremesOf, type Numbers, ZONE } from './numbers.ts';
+import { firstFrom, NO_ROWS, type Rows, scratch, sortedByGroup, union } from './rows.ts';
 import type { Vector } from './vector.ts';
 
 /** The group of values without a key. The others are numbered from 1. */
@@ -19,8 +19,55 @@ export interface Grouping<Key> {
   readonly ofTime?: (ms: number) => Key;
 }
 
-/** Splits rows by the keys of their values. A row is in each of its groups once. */
-export function groupRows<Key>(vectors: readonly Vector[], rows: Rows, grouping: Grouping<Key>): Map<Key, Rows> {
+export type Group<Key> = readonly [key: Key, rows: Rows];
+
+/** Splits rows by the keys of their values. A row comes once with each of its keys; a key may come several times. */
+export function groupRows<Key>(vectors: readonly Vector[], rows: Rows, grouping: Grouping<Key>): Group<Key>[] {
+  const [vector] = vectors;
+  const own = vectors.length === 1 && grouping.ofTime !== undefined ? (vector!.times ?? vector) : undefined;
+  if (own?.bounds === undefined || own.inEachRow() === undefined) return [...byValues(vectors, rows, grouping)];
+  const { runs, mixed } = byBounds(own, rows, own === vector ? grouping.ofLeaf : grouping.ofTime!);
+  return mixed.length === 0 ? runs : [...runs, ...byValues(vectors, mixed, grouping)];
+}
+
+/** Finds the runs of rows for which the bounds of the part or of their zones decide, without a look at their values. */
+function byBounds<Key>(
+  vector: Vector,
+  rows: Rows,
+  keyOf: (value: number) => Key | undefined,
+): { readonly runs: Group<Key>[]; readonly mixed: Rows } {
+  const keyOfAll = (min: number, max: number): Key | undefined => {
+    const key = keyOf(min);
+    return key === keyOf(max) ? key : undefined;
+  };
+  const only = keyOfAll(...vector.bounds!);
+  if (only !== undefined) return { runs: [[only, rows]], mixed: NO_ROWS };
+  const { zones } = vector;
+  const runs: Group<Key>[] = [];
+  const mixed = scratch(rows.length);
+  let count = 0;
+  let start = 0;
+  let key: Key | undefined;
+  const endRun = (end: number): void => {
+    if (key !== undefined) runs.push([key, rows.subarray(start, end)]);
+    else {
+      mixed.set(rows.subarray(start, end), count);
+      count += end - start;
+    }
+    start = end;
+  };
+  for (let at = 0; at < rows.length;) {
+    const zone = Math.floor(rows[at]! / ZONE);
+    const next = keyOfAll(zones[2 * zone]!, zones[2 * zone + 1]!);
+    if (next !== key) endRun(at);
+    key = next;
+    at = firstFrom(rows, (zone + 1) * ZONE);
+  }
+  endRun(rows.length);
+  return { runs, mixed: mixed.slice(0, count) };
+}
+
+function byValues<Key>(vectors: readonly Vector[], rows: Rows, grouping: Grouping<Key>): Map<Key, Rows> {
   const all = new Map<Key, Rows>();
   for (const vector of vectors) {
     const numbers = new Map<Key, number>();

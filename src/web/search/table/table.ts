@@ -53,6 +53,8 @@ export class Table implements StoredLeaves, VectorOwner {
   readonly #covered = new Map<FieldNames['covers'], readonly string[]>();
   /** The fields that lack nothing. */
   readonly #whole = new Set<FieldNames['covers']>();
+  /** Each bucket of an aggregation asks for the same ones. */
+  readonly #ofField = new Map<Field, readonly Vector[] | undefined>();
   #isAltered = false;
   #file: PartFile | undefined;
   #check = (): void => {};
@@ -91,6 +93,7 @@ export class Table implements StoredLeaves, VectorOwner {
     this.#file = undefined;
     this.#covered.clear();
     this.#whole.clear();
+    this.#ofField.clear();
     if (this.#ticks > 0) for (const vectors of this.#vectors.values()) for (const each of vectors) each.forgetLeaves();
     this.#ticks = 0;
   }
@@ -190,13 +193,17 @@ export class Table implements StoredLeaves, VectorOwner {
 
   /** All values of a field; undefined if they are computed for each record. */
   vectorsOf(field: Field): readonly Vector[] | undefined {
+    return this.#ofField.getOrInsertComputed(field, this.#findVectors);
+  }
+
+  readonly #findVectors = (field: Field): readonly Vector[] | undefined => {
     if (field.isContent) return this.names(field).flatMap((name) => this.#vectors.get(name)!);
     if (field.place !== undefined) return field.place === 'topic' ? undefined : [this.#own(`_${field.place}`)];
     if (!field.isTime) return undefined;
     const [own, ...others] = this.names(OWN_EVENT_TIME).flatMap((name) => this.#vectors.get(name)!);
     if (own === undefined) return [this.#own('_timestamp')];
     return others.length === 0 ? own.inEachRow() : undefined;
-  }
+  };
 
   /** The rows in which a value of the field passes the test. `prefilter` is that of the test. */
   select(field: Field, test: LeafTest, rows: Rows, prefilter: Prefilter = UNKNOWN): Rows {
