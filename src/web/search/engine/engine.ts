@@ -57,6 +57,8 @@ export class SearchEngine {
     const { aggregationBytesMax } = memoryPlan(services.config);
     const { body, pit } = splitPointInTime(given, expression);
     const request = compileRequest(body, nowMs, { aggregationBytesMax });
+    // Most searches name one topic. Asking for its store beside its metadata saves a round trip.
+    const stored = request.isCurrent ? undefined : this.index?.partitionsOf(expression);
     const chosen = await (pit === undefined
       ? chosenTopics(services.kafka, expression, { ...choice, needsRead: true })
       : sameTopics(services.kafka, pit.topics));
@@ -67,6 +69,7 @@ export class SearchEngine {
       topics: new Map(topics.map(({ name, topicId }) => [name!, topicId])),
       partitionCounts: new Map(chosen.map(({ name, partitions }) => [name!, partitions.length])),
       described: topics,
+      stored,
       request,
       pit,
       task: { body: toJson(body ?? {}), nowMs, aggregationBytesMax, collectsPlaces },

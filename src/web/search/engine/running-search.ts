@@ -30,7 +30,8 @@ import type { CurrentOffsets } from '../request/task.ts';
 import { offsetWindows } from './offset-windows.ts';
 import type { PointInTime } from './paging-ids.ts';
 import { rangesAt } from './point-in-time.ts';
-import { type IndexQuery, rounds, type SearchIndex } from './search-index.ts';
+import { countOf, type IndexQuery, rounds, type SearchIndex } from './search-index.ts';
+import { sharedLookUp } from './shared-look-up.ts';
 import { topicStatistics } from './topic-statistics.ts';
 import { type SharedTask, topicTask } from './topic-task.ts';
 
@@ -94,6 +95,7 @@ export class RunningSearch {
   readonly #topics: ReadonlyMap<string, string>;
   readonly #partitionCounts: ReadonlyMap<string, number>;
   readonly #described: ReadonlyMap<string | null, MetadataResponseTopic>;
+  #stored: Promise<readonly StoredPartition[]> | undefined;
   readonly #failures = new Map<string, Failure>();
   readonly #task: SharedTask;
   readonly #ranges: ReadonlyMap<string, readonly ScanRange[]> | undefined;
@@ -114,6 +116,8 @@ export class RunningSearch {
     readonly partitionCounts: ReadonlyMap<string, number>;
     /** Saves requests for metadata. */
     readonly described?: readonly MetadataResponseTopic[];
+    /** The store of some topic, as it was when the request arrived. */
+    readonly stored?: Promise<readonly StoredPartition[]> | undefined;
     readonly request: SearchRequest;
     readonly task: SharedTask;
     /** By topic: what to search, instead of all current records. */
@@ -133,6 +137,7 @@ export class RunningSearch {
     this.#topics = options.topics;
     this.#task = options.task;
     this.#ranges = options.ranges;
+    this.#stored = options.stored;
     if (!options.request.namesAnalyzer) this.#requests.set(options.request.analyzer.name, options.request);
     this.#described = new Map(options.described?.map((each) => [each.name, each]));
     this.#partitionCounts = options.partitionCounts;
@@ -173,6 +178,8 @@ export class RunningSearch {
       for (let topic = waiting.shift(); topic !== undefined && !either.aborted; topic = waiting.shift())
         await this.#search(topic, either);
     };
+    // A search that has to wait sees the records that arrive meanwhile.
+    if (turn !== undefined) this.#stored = undefined;
     try {
       if (turn !== undefined && !either.aborted) await Promise.race([turn, once(either, 'abort')]);
       await Promise.all(Array.from({ length: Math.min(TOPICS_AT_ONCE, waiting.length) }, work));
@@ -231,7 +238,7 @@ export class RunningSearch {
   async #searchTopic(topic: string, signal: AbortSignal): Promise<void> {
     // First, so that the ranges include all of these offsets.
     const current = this.request.isCurrent ? { current: await this.#currentOffsets(topic, signal) } : {};
-    const stored = (await this.#index?.partitionsOf(topic, this.#topics.get(topic)!)) ?? [];
+    const stored = await this.#storeOf(topic);
     const own = { ...(await topicTask(this.#services, this.#task, topic, stored[0]?.analyzer)), ...current };
     const request = this.#requests.get(own.analyzer) ?? compileTask(own);
     this.#requests.set(own.analyzer, request);
@@ -244,6 +251,11 @@ export class RunningSearch {
       const count = [...indexed, ...scanned].reduce((sum, { hits }) => sum + hits.length, 0);
       if (signal.aborted || count >= request.from + request.size) return;
     }
+  }
+
+  async #storeOf(topic: string): Promise<readonly StoredPartition[]> {
+    const [topicId, known = []] = [this.#topics.get(topic)!, await this.#stored];
+    return known[0]?.topicId === topicId ? known : ((await this.#index?.partitionsOf(topic, topicId)) ?? []);
   }
 
   /** Replaces what was found in the topic before. */
@@ -261,16 +273,17 @@ export class RunningSearch {
     const search = await this.#withStatistics(query, request, signal);
     const { task } = search;
     if (signal.aborted) return;
-    const stored = await this.#index?.lookUp(search, ranges, signal);
+    const shares = this.#index && (await sharedLookUp(this.#index, search, request, ranges, signal));
     // The next page would begin behind the missing hits. When the time is up, no scan can find them.
     const isFinal = signal.aborted && (this.#ranges ?? this.pit) === undefined;
-    const answer = stored?.findings.lacksHits === true && !isFinal ? undefined : stored;
-    if (answer !== undefined) {
-      state = { ...state, indexed: [answer.findings], progress: { ...progress, indexedRecords: answer.records } };
+    const rest = (shares ?? [{ ranges, answer: undefined }]).flatMap(({ ranges: own, answer }) => {
+      if (answer === undefined || (answer.findings.lacksHits === true && !isFinal)) return own;
+      const indexedRecords = state.progress.indexedRecords + answer.records;
+      state = { ...state, indexed: [...state.indexed, answer.findings], progress: { ...progress, indexedRecords } };
       if (!answer.isComplete) this.#isCut = true;
-      this.#keep(topic, state);
-    }
-    const rest = answer?.rest ?? ranges;
+      return answer.rest;
+    });
+    this.#keep(topic, state);
     if (countOf(rest) === 0) return;
     const matcher = { program: workerFile('web/search/matcher'), parameter: task };
     const order = this.request.sort.time ?? 'newest';
@@ -430,10 +443,6 @@ export async function possibleRanges(
     from: Number.isFinite(time.min) ? { timestampMs: time.min } : 'earliest',
   });
   return rangesWithin(prefilter, ranges);
-}
-
-function countOf(ranges: readonly ScanRange[]): number {
-  return ranges.reduce((sum, { from, to }) => sum + to - from, 0);
 }
 
 function totalOf(all: readonly Findings[]): number {

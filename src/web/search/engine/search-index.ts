@@ -13,9 +13,16 @@ export interface IndexQuery {
 
 /** A question gets undefined if there is no index of the topic here. */
 export interface SearchIndex {
-  partitionsOf(topic: string, topicId: string): Promise<readonly StoredPartition[]>;
+  /** The next so many look-ups each get a thread of their own. */
+  readonly idleThreads: number;
+  /** Without an id, those of the topic that has this name as far as the store knows. Never rejects. */
+  partitionsOf(topic: string, topicId?: string): Promise<readonly StoredPartition[]>;
   lookUp(search: IndexQuery, ranges: readonly ScanRange[], signal: AbortSignal): Promise<SearchResult | undefined>;
   count(search: IndexQuery, ranges: readonly ScanRange[], signal: AbortSignal): Promise<StatisticsResult | undefined>;
+}
+
+export function countOf(ranges: readonly ScanRange[]): number {
+  return ranges.reduce((sum, { from, to }) => sum + to - from, 0);
 }
 
 /** Splits ranges into rounds with at most one range for each partition, newest first. */

@@ -37,7 +37,11 @@ export class LookUps implements SearchIndex {
     this.#lanes = Array.from({ length }, () => ({ questions: 0 }));
   }
 
-  partitionsOf(topic: string, topicId: string): Promise<readonly StoredPartition[]> {
+  get idleThreads(): number {
+    return this.#lanes.filter(({ questions }) => questions === 0).length;
+  }
+
+  partitionsOf(topic: string, topicId?: string): Promise<readonly StoredPartition[]> {
     return this.#store.partitionsOf(topic, topicId).catch((error: unknown) => this.#noAnswer(topic, error) ?? []);
   }
 
