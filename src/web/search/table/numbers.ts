@@ -1,5 +1,4 @@
 // Loops over a column of numbers. Each is a function of its own, which the compiler optimizes for just that loop.
-import { firstNumbers } from '../../store/index.ts';
 import type { Interval } from './narrowing.ts';
 import { firstFrom, scratch } from './rows.ts';
 
@@ -24,12 +23,19 @@ export function extremesOf(numbers: Numbers, positions: Int32Array, from: number
   return [min, max];
 }
 
-/** The smallest and the largest value of each zone. */
+/** The smallest and the largest value of each zone. All values must be finite. */
 export function zonesOf(numbers: Numbers): Float64Array {
   const zones = new Float64Array(2 * Math.ceil(numbers.length / ZONE));
-  const all = firstNumbers(numbers.length);
-  for (let from = 0; from < numbers.length; from += ZONE)
-    zones.set(extremesOf(numbers, all, from, Math.min(numbers.length, from + ZONE)), (2 * from) / ZONE);
+  for (let from = 0; from < numbers.length; from += ZONE) {
+    let min = numbers[from]!;
+    let max = min;
+    for (let at = from, to = Math.min(numbers.length, from + ZONE); at < to; at++) {
+      if (numbers[at]! < min) min = numbers[at]!;
+      if (numbers[at]! > max) max = numbers[at]!;
+    }
+    zones[(2 * from) / ZONE] = min;
+    zones[(2 * from) / ZONE + 1] = max;
+  }
   return zones;
 }
 

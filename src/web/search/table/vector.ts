@@ -131,12 +131,12 @@ export class Vector {
     if (this.#numbers !== undefined) return this.#numbers;
     const { codes } = this.column;
     let values = this.column.values as Numbers;
-    if (this.kind === 'micros') values = inMilliseconds(values as Float64Array);
+    // Times are needed only in this form, and `leaf` never takes them from the column.
+    if (this.kind === 'micros') values = toMilliseconds(values as Float64Array);
     this.#numbers =
       codes === undefined
         ? values
         : lookedUp<Numbers>(values, codes, values instanceof Int32Array ? Int32Array : Float64Array);
-    // Times are needed only in this form.
     if (this.kind === 'micros' && this.#isOneForEachRow) {
       this.#owner.reserve(-this.#columnBytes);
       this.#column = undefined;
@@ -145,7 +145,7 @@ export class Vector {
     return this.#numbers;
   }
 
-  /** See `zonesOf`. */
+  /** See `zonesOf`. Only if it has `bounds`. */
   get zones(): Float64Array {
     this.#zones ??= zonesOf(this.numbers);
     return this.#zones;
@@ -387,8 +387,8 @@ function lookedUpRows(owners: Int32Array, positions: Int32Array): Int32Array {
   return rows;
 }
 
-function inMilliseconds(micros: Float64Array): Float64Array {
-  const all = new Float64Array(micros.length);
-  for (let at = 0; at < micros.length; at++) all[at] = Math.floor(micros[at]! / 1_000);
-  return all;
+/** In place. */
+function toMilliseconds(micros: Float64Array): Float64Array {
+  for (let at = 0; at < micros.length; at++) micros[at] = Math.floor(micros[at]! / 1_000);
+  return micros;
 }

@@ -1,5 +1,5 @@
-/** Up to this length, a loop copies bytes faster than a call does. */
-const LOOP_BYTES = 200;
+/** Up to these lengths, a loop copies faster than a call does. */
+const [LOOP_BYTES, LOOP_CHARACTERS] = [200, 24];
 
 /** Strings in Parquet's plain encoding: each in UTF-8, after its length in four bytes. They are decoded when asked for. */
 export class Texts {
@@ -52,8 +52,13 @@ export class Texts {
 
   /** An unpaired surrogate becomes U+FFFD. */
   addString(text: string): void {
-    const at = this.#reserve(text.length > LOOP_BYTES ? Buffer.byteLength(text) : 3 * text.length, 1);
-    this.#close(this.bytes.write(text, at));
+    const { length } = text;
+    const start = this.#reserve(length > LOOP_BYTES ? Buffer.byteLength(text) : 3 * length, 1);
+    const { bytes } = this;
+    let at = 0;
+    if (length <= LOOP_CHARACTERS)
+      for (; at < length && text.charCodeAt(at) < 0x80; at++) bytes[start + at] = text.charCodeAt(at);
+    this.#close(at === length ? length : bytes.write(text, start));
   }
 
   addAll(other: Texts): void {

@@ -20,7 +20,7 @@ const STEP_MS = 2_000;
  * While records keep arriving, steps are this far apart, since a part that needs no merge costs half as much. Queries
  * scan what waits, so the wait is shorter while there are any.
  */
-const PACE_MS = { queried: 2_000, unused: 8_000 };
+const PACE_MS = { queried: 2_000, unused: 7_000 };
 /** A step does not wait if the new records will fill this share of a part. */
 const ENOUGH = 0.7;
 /** Time without new records after which small parts are merged sooner. */

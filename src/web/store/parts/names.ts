@@ -1,6 +1,7 @@
 // The store of a partition is a folder of parts: files for consecutive offsets that never change.
 import { readdirSync } from 'node:fs';
 import { basename, join, sep } from 'node:path';
+import { LRUCache } from 'lru-cache';
 import { isMissingPath } from '../../../base/index.ts';
 import type { SearchablePartition } from '../../api/index.ts';
 
@@ -40,16 +41,25 @@ export function namesIn(folder: string): readonly string[] {
   }
 }
 
+/** By folder. Most queries find the same files as the one before. */
+const listed = new LRUCache<string, { readonly names: readonly string[]; readonly parts: readonly Part[] }>({
+  maxSize: 150_000,
+  sizeCalculation: ({ names }) => 1 + names.length,
+});
+
 /** The parts of a partition in offset order, without those that were replaced. */
 export function partsIn(folder: string): readonly Part[] {
+  const [names, known] = [namesIn(folder), listed.get(folder)];
+  if (known?.names.length === names.length && known.names.every((name, at) => name === names[at])) return known.parts;
   const found: Part[] = [];
-  for (const name of namesIn(folder)) {
+  for (const name of names) {
     const match = PART.exec(name);
     if (match !== null) found.push({ path: folder + sep + name, first: Number(match[1]), next: Number(match[2]) });
   }
   found.sort((a, b) => a.first - b.first || b.next - a.next || (a.path < b.path ? 1 : -1));
   const parts: Part[] = [];
   for (const part of found) if (part.first >= (parts.at(-1)?.next ?? 0)) parts.push(part);
+  listed.set(folder, { names, parts });
   return parts;
 }
 

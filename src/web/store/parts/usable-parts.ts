@@ -16,7 +16,7 @@ type Summary = Omit<Description, 'shape'>;
 
 /** By path. */
 const summaries = new LRUCache<string, Summary>({
-  maxSize: 50_000,
+  maxSize: 150_000,
   sizeCalculation: ({ schemas }) => 1 + schemas.length,
 });
 /** Time after which the other queries of this thread get a turn. */
@@ -25,7 +25,7 @@ const TURN_MS = 10;
 /** A part, with those of its offsets that a query needs. */
 export interface UsablePart extends ScanRange {
   readonly path: string;
-  /** A topic can have 40,000 parts, so their shapes are loaded only when they are read: see `describePart`. */
+  /** A topic can have 100,000 parts, so their shapes are loaded only when they are read: see `describePart`. */
   readonly summary: Summary;
   /** False: compaction may have removed some of its records, so its matches are only candidates. */
   readonly isExact: boolean;
