@@ -129,3 +129,23 @@ test('the write-ahead log comes to rest, although uncommitted entries fill it', 
   assert.equal(waiting.durableIndex, BATCHES);
   assert.ok(metrics.walBytes < bytesMax, `${metrics.walBytes} bytes were written for ${BATCHES} MB of entries`);
 });
+
+test('with large commits in every turn of the event loop, the next file is ready before it is needed', async () => {
+  const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
+  const disk = new SimulatedDisk({ random: new SeededRandom(1), delay: turn });
+  const mounted = disk.mount();
+  await mounted.makeFolder('wal');
+  const slotBytes = 16 << 20;
+  const slots = new WalSlots({ disk: mounted, slotBytes, totalBytesMax: 64 << 20, sync: true, hasRoomFor: () => true });
+  const slot = (await slots.take(KIB, 1, 1, false))!;
+  slots.prepare();
+  for (let position = 0; position < slotBytes; position += 384 * KIB) {
+    slots.noteUsed(slot, position);
+    await turn();
+  }
+  const before = disk.operationCount;
+  const next = (await slots.take(KIB, 2, 2, false))!;
+  assert.equal(disk.operationCount - before, 0, 'commits waited for operations on the disk');
+  assert.deepEqual([next.sizeBytes, await next.file.sizeBytes()], [slotBytes, slotBytes]);
+  await slots.close();
+});

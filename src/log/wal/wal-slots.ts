@@ -9,6 +9,11 @@ export const WAL_FOLDER = 'wal';
  */
 const URGENT_FILL_BYTES = 1 << 18;
 const BACKGROUND_FILL_BYTES = 1 << 16;
+/**
+ * The size of a piece once the filling lags by half as much. Each write takes a turn of the event loop, so on a busy
+ * node, small pieces would not be done in time, and all commits would then wait for the rest.
+ */
+const CATCH_UP_FILL_BYTES = 2 << 20;
 /** The next slot is filled this many times faster than the current one is used. */
 const FILL_PACE = 2;
 /** File sizes are multiples of this. */
@@ -59,6 +64,7 @@ export class WalSlots {
   #erasing: { readonly slot: WalSlot; readonly hurry: AbortController; readonly ended: Promise<unknown> } | undefined;
   #closed = false;
   #zeros: Buffer | undefined;
+  #catchUpZeros: Buffer | undefined;
   #erasingPiece: Buffer | undefined;
 
   constructor(options: WalSlotsOptions) {
@@ -346,17 +352,26 @@ export class WalSlots {
   }
 
   async #fill(file: DiskFile, sizeBytes: number): Promise<void> {
-    this.#zeros ??= this.#options.disk.allocate(URGENT_FILL_BYTES).fill(0);
     for (let at = 0; at < sizeBytes;) {
       if (this.#closed) throw new Error('the log was closed while a slot was made');
       if (at > this.#fillLimit) {
         await this.#waitForFill();
         continue;
       }
-      const length = this.#fillLimit < sizeBytes ? BACKGROUND_FILL_BYTES : URGENT_FILL_BYTES;
-      await file.write(this.#zeros, 0, Math.min(length, sizeBytes - at), at);
-      at += length;
+      const zeros = this.#nextZeros(at, sizeBytes);
+      await file.write(zeros, 0, Math.min(zeros.length, sizeBytes - at), at);
+      at += zeros.length;
     }
+  }
+
+  #nextZeros(at: number, sizeBytes: number): Buffer {
+    const { disk } = this.#options;
+    if (Math.min(this.#fillLimit, sizeBytes) - at > CATCH_UP_FILL_BYTES / 2) {
+      this.#catchUpZeros ??= disk.allocate(CATCH_UP_FILL_BYTES).fill(0);
+      return this.#catchUpZeros;
+    }
+    this.#zeros ??= disk.allocate(URGENT_FILL_BYTES).fill(0);
+    return this.#fillLimit < sizeBytes ? this.#zeros.subarray(0, BACKGROUND_FILL_BYTES) : this.#zeros;
   }
 
   /** Resolves when more may be filled. */
