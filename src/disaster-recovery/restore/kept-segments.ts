@@ -5,6 +5,9 @@ import { type Finding, finding } from '../../recovery-points/index.ts';
 import type { PlannedTopic } from './restore-plan.ts';
 import { type CheckedSegments, checkSegments } from './transfer.ts';
 
+/** The finished restore cannot be repeated, so its check goes on after a failed read. */
+const ATTEMPTS_MAX = 3;
+
 /**
  * Reads the segments that a restore has left where they are, and returns their damage. This takes as long as reading
  * the whole store, so it comes after the topics are open. The first step has the `report`, for a command that is interrupted.
@@ -23,13 +26,21 @@ export async function* checkKeptSegments(
   const checked: CheckedSegments = { intact: new Set(), damaged: new Map() };
   const message = `clients can use the cluster now; checking ${counted(kept.length, 'segment')} in the store`;
   const findings: Finding[] = [];
-  try {
-    for await (const done of checkSegments(store, kept, checked, signal))
-      yield { message, done, total: kept.length, report: done === 0 ? report : undefined };
-  } catch (error) {
-    if (!(error instanceof ObjectStoreError) || signal.aborted) throw error;
-    const text = `Not all segments could be checked: ${error.message}. "chronik backup verify --tiered" checks them.`;
-    findings.push(finding('damage', text));
+  for (let attempt = 1; ; attempt++) {
+    const unread = kept.filter(({ key }) => !checked.intact.has(key) && !checked.damaged.has(key));
+    try {
+      for await (const more of checkSegments(store, unread, checked, signal)) {
+        const done = kept.length - unread.length + more;
+        yield { message, done, total: kept.length, report: done === 0 ? report : undefined };
+      }
+      break;
+    } catch (error) {
+      if (!(error instanceof ObjectStoreError) || signal.aborted) throw error;
+      if (attempt < ATTEMPTS_MAX) continue;
+      const text = `Not all segments could be checked: ${error.message}. "chronik backup verify --tiered" checks them.`;
+      findings.push(finding('damage', text));
+      break;
+    }
   }
   for (const { key, id, name, partition, baseOffset, nextOffset } of kept) {
     const reason = checked.damaged.get(key);
