@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { crc32c } from '@node-rs/crc32';
+import { KeptWords } from '../../../src/web/search/table/kept-words.ts';
 import { type Chunk, Texts, Words } from '../../../src/web/store/index.ts';
 import { Splitter } from '../../../src/web/store/words/splitter.ts';
 import { encodeWords } from '../../../src/web/store/words/words-writer.ts';
@@ -141,4 +142,21 @@ test('ids take little more than half of their length, and each is found', () => 
     ids.flatMap((id) => [...words.find([id], false).sure]),
     [...ids.keys()],
   );
+});
+
+test('the texts of frequent words are kept within a limit, apart from those of prefixes and phrases', () => {
+  const texts = new Texts();
+  for (let at = 0; at < 600; at++) texts.addString(['a b', 'b a', 'ab'][at % 3]!);
+  let bytes = 0;
+  const { words } = wordsOf(texts, ANALYZERS[0]!);
+  const kept = new KeptWords(words, 5_000, (more) => {
+    bytes += more;
+  });
+  assert.equal(kept.find(['a'], false), kept.find(['a'], false));
+  for (let round = 0; round < 2; round++)
+    for (const asked of [['a'], ['ab'], ['a', 'b'], ['b', 'a']])
+      for (const isPrefix of [false, true]) {
+        assert.deepEqual(kept.find(asked, isPrefix), words.find(asked, isPrefix));
+        assert.ok(bytes > words.sizeBytes && bytes <= words.sizeBytes + 5_000);
+      }
 });

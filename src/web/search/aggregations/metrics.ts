@@ -1,6 +1,7 @@
 import { Decimal } from '../../../decoding/index.ts';
 import type { Leaf } from '../../values/index.ts';
 import type { JsonObject, Options } from '../request/json-object.ts';
+import type { Numbers } from '../table/numbers.ts';
 import { type Aggregation, aggregation } from './aggregation.ts';
 import { amountOf, doubleText, type ValueSource } from './source.ts';
 
@@ -49,6 +50,12 @@ function addNumbers(stats: Stats, numbers: Int32Array | Float64Array, positions:
   }
 }
 
+function touch(numbers: Numbers): number {
+  let sum = 0;
+  for (let at = 0, step = 64 / numbers.BYTES_PER_ELEMENT; at < numbers.length; at += step) sum += numbers[at]!;
+  return sum;
+}
+
 /** Variables stay in the processor's registers, and fields do not. */
 function addGathered(stats: Stats, length: number): void {
   let { count, sum, lost, squares, min, max } = stats;
@@ -72,6 +79,13 @@ function addGathered(stats: Stats, length: number): void {
 
 /** A metric over numbers. For dates, results that are times are also formatted. Other text is ignored. */
 function numericMetric(source: ValueSource, finish: (stats: Stats) => JsonObject): Aggregation {
+  let [last, visits] = [undefined as Numbers | undefined, 0];
+  /** Several buckets read a column at scattered places. That is faster after one pass has brought it into the processor's cache. */
+  const cached = (numbers: Numbers): Numbers => {
+    [last, visits] = [numbers, numbers === last ? visits + 1 : 1];
+    if (visits === 3) gathered[0] = touch(numbers);
+    return numbers;
+  };
   const addLeaf = (stats: Stats, leaf: Leaf): void => {
     const ms = source.dateOf(leaf);
     const value = ms ?? amountOf(leaf);
@@ -88,7 +102,7 @@ function numericMetric(source: ValueSource, finish: (stats: Stats) => JsonObject
       for (const vector of vectors ?? []) {
         const own = (source.field.isKeyword ? undefined : vector.times) ?? vector;
         const { positions } = own.valuesIn(rows);
-        if (own.hasNumbers) addNumbers(stats, own.numbers, positions);
+        if (own.hasNumbers) addNumbers(stats, cached(own.numbers), positions);
         else for (const at of positions) addLeaf(stats, own.leaf(at));
         if (own !== vector && positions.length > 0) stats.hasDates = true;
       }

@@ -49,6 +49,7 @@ function byBounds<Key>(
   let start = 0;
   let key: Key | undefined;
   const endRun = (end: number): void => {
+    if (start === end) return;
     if (key !== undefined) runs.push([key, rows.subarray(start, end)]);
     else {
       mixed.set(rows.subarray(start, end), count);
@@ -56,12 +57,13 @@ function byBounds<Key>(
     }
     start = end;
   };
-  for (let at = 0; at < rows.length;) {
-    const zone = Math.floor(rows[at]! / ZONE);
+  // Few rows skip most zones, and many need no search for the first row of each.
+  const areFew = 2 * rows.length < zones.length;
+  for (let zone = Math.floor(rows[0]! / ZONE); zone * ZONE <= rows[rows.length - 1]!; zone++) {
+    if (areFew) zone = Math.floor(rows[firstFrom(rows, zone * ZONE)]! / ZONE);
     const next = keyOfAll(zones[2 * zone]!, zones[2 * zone + 1]!);
-    if (next !== key) endRun(at);
+    if (next !== key) endRun(firstFrom(rows, zone * ZONE));
     key = next;
-    at = firstFrom(rows, (zone + 1) * ZONE);
   }
   endRun(rows.length);
   return { runs, mixed: mixed.slice(0, count) };

@@ -3,6 +3,7 @@ import { LRUCache } from 'lru-cache';
 import type { Found, Words } from '../../store/index.ts';
 import { DATE_MARK, VALUE_MARK } from '../../values/index.ts';
 import type { Prefilter } from '../query/prefilter.ts';
+import type { KeptWords } from './kept-words.ts';
 import { intersection, NO_ROWS, unionOf } from './rows.ts';
 
 export type Interval = readonly [min: number, max: number];
@@ -13,14 +14,14 @@ const NOTHING: Found = { texts: NO_ROWS, sure: NO_ROWS };
 const ALWAYS: readonly Interval[] = [[Number.NEGATIVE_INFINITY, Number.POSITIVE_INFINITY]];
 
 /** The strings that can match; undefined for all. Without `words`, they are dates, which `intervalsOf` narrows down. */
-export function textsOf(prefilter: Prefilter, words: (() => Words) | undefined): Found | undefined {
+export function textsOf(prefilter: Prefilter, words: (() => KeptWords) | undefined): Found | undefined {
   if (prefilter.kind === 'none') return NOTHING;
   if (prefilter.kind === 'words') {
     const [first] = prefilter.words;
     if (first!.startsWith(VALUE_MARK)) return NOTHING;
     return words?.().find(prefilter.words, prefilter.isPrefix) ?? (first === DATE_MARK ? undefined : NOTHING);
   }
-  if (prefilter.kind === 'vocabulary') return words === undefined ? NOTHING : inVocabulary(prefilter, words());
+  if (prefilter.kind === 'vocabulary') return words === undefined ? NOTHING : inVocabulary(prefilter, words().words);
   if (prefilter.kind === 'maybe') {
     const found = textsOf(prefilter.of, words);
     return found && { texts: found.texts, sure: NO_ROWS };

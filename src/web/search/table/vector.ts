@@ -14,6 +14,7 @@ import {
 } from '../../store/index.ts';
 import { DATE_MARK, type Leaf } from '../../values/index.ts';
 import { type Prefilter, UNKNOWN } from '../query/prefilter.ts';
+import { KeptWords } from './kept-words.ts';
 import { type Interval, intervalsOf, isAlways, textsOf } from './narrowing.ts';
 import { between, type Numbers, zonesOf } from './numbers.ts';
 import {
@@ -61,7 +62,7 @@ export class Vector {
   readonly #path: Path;
   readonly #chunk: Chunk;
   #column: Column | undefined;
-  #words: Words | undefined;
+  #words: KeptWords | undefined;
   #numbers: Numbers | undefined;
   #zones: Float64Array | undefined;
   #byCode: ReturnType<typeof sortedByGroup> | undefined;
@@ -219,7 +220,7 @@ export class Vector {
    * `isAlone` in its field, the row can have the word more often.
    */
   raiseByWord(limits: Float64Array, rows: Rows, word: string, scores: Float64Array, isAlone: boolean): void {
-    const lengths = this.#chunk.words && this.#readWords().lengthsWith(word);
+    const lengths = this.#chunk.words && this.#readWords().words.lengthsWith(word);
     if (lengths === undefined) return;
     const { positions, owners } = this.valuesIn(rows);
     const codes = this.#chunk.dictionary && this.column.codes;
@@ -240,13 +241,13 @@ export class Vector {
     return this.#notes.get(name)!;
   }
 
-  readonly #readWords = (): Words => {
+  readonly #readWords = (): KeptWords => {
     if (this.#words === undefined) {
-      this.#words = new Words(this.#chunk, (section) => {
+      const words = new Words(this.#chunk, (section) => {
         this.#owner.tick(section.length >> 6);
         return this.#owner.file().bytesOf(section);
       });
-      this.#owner.reserve(this.#words.sizeBytes);
+      this.#words = new KeptWords(words, 2 * this.count, (bytes) => this.#owner.reserve(bytes));
     }
     return this.#words;
   };
