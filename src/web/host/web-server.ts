@@ -196,7 +196,8 @@ function guard(app: FastifyInstance, { config, facts }: WebHost): (request: Fast
 function answerErrors(app: FastifyInstance, { logger }: WebHost): void {
   app.setErrorHandler(async (error: Error, request, reply) => {
     const status = statusOf(error);
-    if (status === 500) logger.error({ err: error, url: request.url }, 'cannot answer an HTTP request');
+    const hasLeft = error.name === 'AbortError' && request.socket.destroyed;
+    if (status === 500 && !hasLeft) logger.error({ err: error, url: request.url }, 'cannot answer an HTTP request');
     const isRefused = status === 403 && error instanceof KafkaError;
     const message = isRefused ? await missingPermission(request, error) : error.message;
     return reply.code(status).send({ error: message, status });

@@ -63,7 +63,8 @@ test('a query that takes too long ends, and the next one runs', async () => {
   assert.deepEqual(await sql.rows('select count(*) as n from orders'), [{ n: 10 }]);
 });
 
-test('a query ends when its client disconnects, and others wait for their turn', async () => {
+test('a query ends when its client disconnects, and others wait for their turn', async (t) => {
+  const logged = t.mock.method(sql.web.services.host.logger, 'error');
   const client = new AbortController();
   const body = JSON.stringify({ query: ENDLESS, timeout_secs: 600 });
   const headers = { 'content-type': 'application/json' };
@@ -72,6 +73,7 @@ test('a query ends when its client disconnects, and others wait for their turn',
   setTimeout(() => client.abort(), 500);
   await assert.rejects(endless, { name: 'AbortError' });
   assert.deepEqual(await waiting, [{ id: 9 }]);
+  assert.equal(logged.mock.callCount(), 0);
 });
 
 test('what does not fit into memory goes to disk, and too much of it is refused', async () => {
