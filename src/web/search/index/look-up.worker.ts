@@ -20,8 +20,6 @@ import type { LookUp, ReaderTools } from './part-reader.ts';
 import { RecordFetcher } from './record-fetcher.ts';
 
 const TIDY_MS = 30_000;
-/** Added to that of the web process, as for scans. */
-const NICENESS = 5;
 
 const channel = new Channel<HostMethods>((message) => parentPort!.postMessage(message), {
   search,
@@ -34,8 +32,9 @@ const channel = new Channel<HostMethods>((message) => parentPort!.postMessage(me
 const decoder = new Decoder(remoteSchemas(channel), { needsRegistry: true, followsCurrentSchema: true });
 const clients = new UserClients('chronik-search');
 const currentFinder = new CurrentFinder();
-lowerThreadPriority(NICENESS);
-const tables = new TableCache((workerData as LookUpSetup).cacheBytes);
+const { cacheBytes, niceness } = workerData as LookUpSetup;
+lowerThreadPriority(niceness);
+const tables = new TableCache(cacheBytes);
 
 setInterval(() => {
   tables.forgetUnused();

@@ -11,6 +11,8 @@ import type { LookUp } from './part-reader.ts';
 const THREADS_MAX = 8;
 /** The columns that each thread keeps, on a node with enough memory. */
 const CACHE_BYTES = 192 * 2 ** 20;
+/** As for scans. The first thread and that for keys have none, since it delays each short answer on a busy machine. */
+const NICENESS = 5;
 
 type Question<Name extends keyof LookUpMethods> = Omit<Parameters<LookUpMethods[Name]>[0], 'partitions' | 'stop'> &
   Pick<LookUp, 'topic'>;
@@ -128,7 +130,8 @@ export class LookUps implements SearchIndex {
   #threadOf(lane: Lane): StoreThread<LookUpMethods> {
     if (lane.thread !== undefined) return lane.thread;
     const share = memoryPlan(this.#host.config).scale ** 2 / (lane === this.#forKeys ? 4 : 1);
-    const setup: LookUpSetup = { cacheBytes: Math.floor(CACHE_BYTES * share) };
+    const niceness = this.#lanes.indexOf(lane) > 0 ? NICENESS : 0;
+    const setup: LookUpSetup = { cacheBytes: Math.floor(CACHE_BYTES * share), niceness };
     lane.thread = this.#store.startThread('web/search/index/look-up', setup, () => {
       lane.thread = undefined;
     });

@@ -23,6 +23,8 @@ export interface LookUpMethods {
 export interface LookUpSetup {
   /** Maximum size of the columns that the thread keeps. */
   readonly cacheBytes: number;
+  /** Added to that of the web process. */
+  readonly niceness: number;
 }
 
 export interface SearchResult {
