@@ -11,6 +11,7 @@ import {
   textOf,
   VALUE_MARK,
   WORD_LENGTH_MAX,
+  withoutColours,
   wordsOfLeaf,
 } from '../../values/index.ts';
 import type { Field } from '../document/field.ts';
@@ -63,6 +64,13 @@ export function prefixClause(
   // An accent belongs to its letter, as in the words of the index.
   const fold = (text: string): string => (casing === 'any' ? text.toLowerCase() : text).normalize('NFC');
   const [whole, start] = [fold(prefix), casing === 'exact' ? prefix : analyzer.normalized(prefix)];
+  const isWhole = (text: string): boolean => {
+    const own = fold(text);
+    if (!own.startsWith(whole)) return false;
+    // An accent also belongs to the letter before a colour.
+    const isAtColour = own[whole.length] === '\x1b';
+    return !isAtColour || fold(withoutColours(text)).startsWith(fold(withoutColours(prefix)));
+  };
   const words = analyzer.tokens(prefix);
   const withValues = isNamed(field) && /^-?\d|^-?$/.test(prefix);
   const inText = startPrefilter(field, prefix, analyzer);
@@ -70,7 +78,7 @@ export function prefixClause(
   const prefilter = or([isExact ? inText : maybe(inText), withValues ? valuesPrefilter(field) : NONE]);
   return patternClause(
     field,
-    { isWhole: (text) => fold(text).startsWith(whole), isWord: (word) => word.startsWith(start), withValues },
+    { isWhole, isWord: (word) => word.startsWith(start), withValues },
     analyzer,
     field.isContent ? prefilter : UNKNOWN,
   );
