@@ -64,3 +64,35 @@ test('searches that follow each other in large parts answer as a plain loop does
       assert.deepEqual(answerOf([findings, more]), answerOf([loopOver(documents), more]), JSON.stringify(body));
     }
   }));
+
+test('a day has its records when the clocks go back across midnight', () =>
+  withFolder(async (folder) => {
+    const log = new MemoryLog(folder);
+    // At 00:01, Newfoundland's clocks went back to 23:01. The minute lies within one block of rows.
+    const times = Array.from({ length: 1_500 }, (_, at) => Date.UTC(2006, 9, 29, 2, 25) + at * 5_000);
+    log.append(times.map((ms) => ({ time: new Date(ms).toISOString() })));
+    await log.catchUp(log.open());
+    const days = { field: 'time', calendar_interval: 'day', time_zone: 'America/St_Johns' };
+    const body = { size: 0, aggs: { days: { date_histogram: days } } };
+    const { findings } = await log.search(body);
+    const { buckets } = compileRequest(body, 0).aggregations.finish(findings.aggregations)['days'] as {
+      buckets: { doc_count: number }[];
+    };
+    assert.deepEqual(
+      buckets.map((each) => each.doc_count),
+      [60 + 59 * 12, 1_500 - 60 - 59 * 12],
+    );
+  }));
+
+test('a prefix ends alike in the store and in a loop when a colour parts a letter from its accent', () =>
+  withFolder(async (folder) => {
+    const log = new MemoryLog(folder);
+    log.append([{ w: 'xy\x1b[31m\u0301' }, { w: 'xy\x1b[31mz' }]);
+    await log.catchUp(log.open());
+    for (const field of ['w', 'w.keyword']) {
+      const body = { query: { prefix: { [field]: 'xy' } } };
+      const loop = new Collector(compileRequest(body, 0));
+      const matches = [0, 1].map((offset) => loop.add(log.document(offset)!));
+      assert.deepEqual([matches, (await log.search(body)).findings.total], [[false, true], 1]);
+    }
+  }));

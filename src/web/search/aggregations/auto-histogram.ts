@@ -69,7 +69,7 @@ export function autoDateHistogram(options: Options, source: ValueSource, buckets
     },
     addRows(state, table, rows) {
       for (let at = 0; at < rows.length; at += STEP_ROWS) {
-        const groups = rowsByKey(source, table, rows.subarray(at, at + STEP_ROWS), grids[state.level]!.startOf);
+        const groups = rowsByKey(source, table, rows.subarray(at, at + STEP_ROWS), grids[state.level]!);
         if (groups === undefined) return false;
         for (const [key, own] of groups) buckets.addRowsTo(state.buckets, key, table, own);
         widen(

@@ -57,6 +57,7 @@ export function dateHistogram(options: Options, source: ValueSource, buckets: Bu
   return alongAxis(options, source, buckets, {
     startOf: (ms) => grid.startOf(ms - offsetMs) + offsetMs,
     next: (start) => grid.next(start - offsetMs) + offsetMs,
+    isSteady: (min, max) => grid.isSteady?.(min - offsetMs, max - offsetMs) ?? true,
     isTime: true,
     boundOf(bound) {
       const ms = typeof bound === 'number' ? bound : dates.read(bound);
@@ -92,7 +93,7 @@ function alongAxis(options: Options, source: ValueSource, buckets: Buckets, axis
       for (const key of keysOf(source, document, axis.startOf)) buckets.addTo(state, key, document);
     },
     addRows(state, table, rows) {
-      const groups = rowsByKey(source, table, rows, axis.startOf);
+      const groups = rowsByKey(source, table, rows, axis);
       for (const [key, own] of groups ?? []) buckets.addRowsTo(state, key, table, own);
       return groups !== undefined;
     },
@@ -149,12 +150,12 @@ export function rowsByKey(
   source: ValueSource,
   table: Table,
   rows: Rows,
-  startOf: Grid['startOf'],
+  { startOf, isSteady }: Grid,
 ): readonly Group<number>[] | undefined {
   const vectors = source.vectors(table);
   const ofLeaf = (leaf: Leaf): number | undefined => {
     const value = timeIn(leaf);
     return value === undefined ? undefined : startOf(value);
   };
-  return vectors && groupRows(vectors, rows, { ofLeaf, ofTime: startOf });
+  return vectors && groupRows(vectors, rows, { ofLeaf, ofTime: startOf, isSteady });
 }

@@ -14,9 +14,20 @@ export interface Grouping<Key> {
   readonly ofLeaf: (leaf: Leaf) => Key | undefined;
   /**
    * The same for the milliseconds of a date. Without it, dates are passed to `ofLeaf`. With it, all numbers between two
-   * of a group are in that group.
+   * of a group are in that group, unless `isSteady` denies it.
    */
   readonly ofTime?: (ms: number) => Key;
+  readonly isSteady?: ((min: number, max: number) => boolean) | undefined;
+}
+
+/** The key of all numbers from `min` to `max`; undefined if they may have several. */
+type KeyOfAll<Key> = (min: number, max: number) => Key | undefined;
+
+function commonKey<Key>(keyOf: (value: number) => Key | undefined, { isSteady }: Grouping<Key>): KeyOfAll<Key> {
+  return (min, max) => {
+    const key = keyOf(min);
+    return key === keyOf(max) && isSteady?.(min, max) !== false ? key : undefined;
+  };
 }
 
 export type Group<Key> = readonly [key: Key, rows: Rows];
@@ -26,7 +37,7 @@ export function groupRows<Key>(vectors: readonly Vector[], rows: Rows, grouping:
   const [vector] = vectors;
   const own = vectors.length === 1 && grouping.ofTime !== undefined ? (vector!.times ?? vector) : undefined;
   if (own?.bounds === undefined || own.inEachRow() === undefined) return [...byValues(vectors, rows, grouping)];
-  const { runs, mixed } = byBounds(own, rows, own === vector ? grouping.ofLeaf : grouping.ofTime!);
+  const { runs, mixed } = byBounds(own, rows, commonKey(own === vector ? grouping.ofLeaf : grouping.ofTime!, grouping));
   return mixed.length === 0 ? runs : [...runs, ...byValues(vectors, mixed, grouping)];
 }
 
@@ -34,12 +45,8 @@ export function groupRows<Key>(vectors: readonly Vector[], rows: Rows, grouping:
 function byBounds<Key>(
   vector: Vector,
   rows: Rows,
-  keyOf: (value: number) => Key | undefined,
+  keyOfAll: KeyOfAll<Key>,
 ): { readonly runs: Group<Key>[]; readonly mixed: Rows } {
-  const keyOfAll = (min: number, max: number): Key | undefined => {
-    const key = keyOf(min);
-    return key === keyOf(max) ? key : undefined;
-  };
   const only = keyOfAll(...vector.bounds!);
   if (only !== undefined) return { runs: [[only, rows]], mixed: NO_ROWS };
   const { zones } = vector;
@@ -87,7 +94,13 @@ function byValues<Key>(vectors: readonly Vector[], rows: Rows, grouping: Groupin
     let groups: Int32Array;
     if (codes !== undefined) groups = groupsByCode(positions, codes, values.length, groupAt);
     else if (own.hasNumbers)
-      groups = groupsByNumber(positions, own.numbers, ofNumber, numberOf, grouping.ofTime !== undefined);
+      groups = groupsByNumber(
+        positions,
+        own.numbers,
+        ofNumber,
+        numberOf,
+        grouping.ofTime && commonKey(ofNumber, grouping),
+      );
     else groups = positions.map(groupAt);
     if (owners !== rows) dropRepeats(owners, groups, numbers.size);
     const { sorted, ends } = sortedByGroup(owners, groups, numbers.size + 1);
@@ -123,14 +136,13 @@ function groupsByNumber<Key>(
   numbers: Numbers,
   keyOf: (value: number) => Key | undefined,
   numberOf: (key: Key | undefined) => number,
-  areIntervals: boolean,
+  keyOfAll: KeyOfAll<Key> | undefined,
 ): Int32Array {
   const groups = new Int32Array(positions.length);
   for (let from = 0; from < positions.length; from += BLOCK) {
     const to = Math.min(positions.length, from + BLOCK);
-    const [min, max] = areIntervals ? extremesOf(numbers, positions, from, to) : [];
-    const key = min === undefined ? undefined : keyOf(min);
-    if (key !== undefined && key === keyOf(max!)) groups.fill(numberOf(key), from, to);
+    const key = keyOfAll?.(...extremesOf(numbers, positions, from, to));
+    if (key !== undefined) groups.fill(numberOf(key), from, to);
     else for (let index = from; index < to; index++) groups[index] = numberOf(keyOf(numbers[positions[index]!]!));
   }
   return groups;

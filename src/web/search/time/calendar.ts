@@ -24,6 +24,8 @@ export interface Grid {
   readonly startOf: (value: number) => number;
   /** Start of the bucket after the one with this start. */
   readonly next: (start: number) => number;
+  /** False if a value between two of one bucket can be in another, because the clocks go back across its border. */
+  readonly isSteady?: ((min: number, max: number) => boolean) | undefined;
 }
 
 /** Adds units to a time. Days and longer units preserve the local time of day. */
@@ -52,7 +54,7 @@ export function calendarGrid(unit: Unit, zone: Zone): Grid {
     const date = new Date(Math.floor(localMs / DAY_MS) * DAY_MS);
     return date.setUTCMonth(Math.floor(date.getUTCMonth() / months) * months, 1);
   };
-  return gridOf((ms) => fromLocal(localStart(ms + zone(ms)), zone), unitMs);
+  return gridOf((ms) => fromLocal(localStart(ms + zone(ms)), zone), unitMs, zone);
 }
 
 /**
@@ -70,10 +72,10 @@ export function fixedGrid(intervalMs: number, zone: Zone, startsAtGap = true): G
     const changeMs = changeBetween(zone, localMs - offset, ms);
     return startsAtGap && localMs >= changeMs + before ? changeMs : startOf(changeMs - 1);
   };
-  return gridOf(startOf, intervalMs);
+  return gridOf(startOf, intervalMs, zone);
 }
 
-function gridOf(startOf: Grid['startOf'], stepMs: number): Grid {
+function gridOf(startOf: Grid['startOf'], stepMs: number, zone: Zone): Grid {
   const next = (start: number): number => {
     let found = startOf(start + stepMs);
     if (found <= start) found = startOf(start + 2 * stepMs);
@@ -82,7 +84,10 @@ function gridOf(startOf: Grid['startOf'], stepMs: number): Grid {
     for (let before = startOf(found - 1); before > start && before < found; before = startOf(found - 1)) found = before;
     return found;
   };
-  return { startOf, next };
+  // No clock goes back by more than a day.
+  const isSteady = (min: number, max: number): boolean =>
+    zone(min) === zone(Math.min(max, min + DAY_MS)) && zone(max) === zone(Math.max(min, max - DAY_MS));
+  return { startOf, next, isSteady };
 }
 
 /** `5m`, `1.5h` or `100ms`, as Elasticsearch writes durations. */
