@@ -35,7 +35,7 @@ test('the backlog of a deleted topic does not hold up other indexes', async () =
   worker.on('message', (message) => messages.push(message));
   const list = (topic: string, topicId: string, length: number) => {
     const partitions = Array.from({ length }, (_, partition) => ({ topic, topicId, partition, ...BEHIND }));
-    worker.postMessage({ kind: 'partitions', partitions });
+    worker.postMessage({ kind: 'partitions', partitions, queried: new Set() });
   };
 
   list('deleted', 'unknown', 5);
@@ -58,7 +58,7 @@ test('an index that cannot be opened keeps its files, and does not hold up other
   worker.on('message', (message) => messages.push(message));
   const partitions = [0, 1].map((partition) => ({ topic: 'orders', topicId: 'id', partition, ...BEHIND, to: 0 }));
   await eventually(() => {
-    worker.postMessage({ kind: 'partitions', partitions });
+    worker.postMessage({ kind: 'partitions', partitions, queried: new Set() });
     return messages.some((each) => each.kind === 'states' && each.states.some(({ partition }) => partition === 1));
   }, 'the other partition is followed');
   assert.match(JSON.stringify(messages), /cannot open the search index in .*id-0/);
