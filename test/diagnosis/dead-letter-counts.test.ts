@@ -33,7 +33,13 @@ test('dead letters count for their own group until they are sent back', async (t
   assert.deepEqual(await limited.of('mailers', 'dlq.jobs'), { count: 4, isComplete: true });
 
   const accepts = ({ name }: { readonly name: string }): boolean => name === 'mailers';
-  await redriveDeadLetters(client, { topic: 'dlq.jobs', memory: 'mailers.redrive', accepts, isDryRun: false });
+  await redriveDeadLetters(client, {
+    topic: 'dlq.jobs',
+    memory: 'mailers.redrive',
+    accepts,
+    isDryRun: false,
+    sendsUnchecked: true,
+  });
   assert.deepEqual(await waiting('mailers'), { count: 0, isComplete: true });
   assert.deepEqual(await waiting('others'), { count: 1, isComplete: true });
   assert.equal(await counts.of('mailers', 'dlq.absent'), 'The topic dlq.absent does not exist.');
