@@ -89,7 +89,7 @@ test('neither aborted dead letters nor aborted originals are sent back', async (
 });
 
 for (const source of ['dlq', 'connect']) {
-  test(`the copy of an aborted record stays in its letter, also once the original is deleted: ${source}`, async (t) => {
+  test(`the copy of an aborted record stays in its letter, and only a share group's needs its original: ${source}`, async (t) => {
     const [topic, dead] = [`aborted-${source}`, `aborted-${source}.dead`];
     await Promise.all([create(topic), create(dead)]);
     const headers = (offset: number) =>
@@ -108,9 +108,10 @@ for (const source of ['dlq', 'connect']) {
 
     await send(dead, 'aborted', headers(1));
     await deleteRecordsBefore(kafka, await planRecordDeletion(kafka, [{ topic, partition: 0 }], 'all'));
-    await assert.rejects(redrive(dead, false), /dead letter at offset 2 .* may be of an aborted transaction/);
+    if (source === 'dlq')
+      await assert.rejects(redrive(dead, false), /dead letter at offset 2 .* may be of an aborted transaction/);
     // The refusal has not skipped the letter.
-    assert.deepEqual(await redrive(dead, true), [{ origin: topic, sent: 1, lost: 0 }]);
+    assert.deepEqual(await redrive(dead, source === 'dlq'), [{ origin: topic, sent: 1, lost: 0 }]);
   });
 }
 

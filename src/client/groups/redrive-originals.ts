@@ -42,7 +42,7 @@ export async function originalsOf(
     if (!(await exists(client, origin))) continue;
     const offsets = new Set(mine.map(({ offset }) => offset));
     const found = await recordsAt(client, fetcher, origin, offsets, budget).catch((error: unknown) => {
-      // Only share groups write letters without the complete record. The others can be sent unchecked.
+      // Only share groups write letters without the complete record. The others need no original.
       const isDenied = error instanceof KafkaError && error.is(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
       if (!isDenied || mine.some(({ source }) => source === 'share-group')) throw error;
       return new Map<number, Original>();
@@ -91,8 +91,9 @@ export function recordsToSend(
     if (original?.isAborted === true) continue;
     const isShared = letter.source === 'share-group';
     const content = (isShared ? original?.record : undefined) ?? copyIn(letter);
-    // Spring may have serialized the record anew, so its copy need not equal the original.
-    const isChecked = isShared ? original !== undefined : found?.isAborted === false;
+    // Other letters are an application's own records, and usually outlive their originals. Spring may have serialized
+    // the record anew, so an aborted one at its offset leaves a doubt even if it differs.
+    const isChecked = isShared ? original !== undefined : found?.isAborted !== true;
     if (content !== undefined && !isChecked) unchecked.push(letter);
     if (content === undefined) lost++;
     else {

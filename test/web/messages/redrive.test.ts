@@ -43,9 +43,8 @@ test('dead letters of share groups, Spring and Connect go back once, as they wer
   const redrive = async (query: string) =>
     (await web.request(`/_api/topics/dead/redrive${query}`, { method: 'POST' })).body;
   const effects = ['1 record sent to orders', '2 records sent to payments'];
-  assert.match((await redrive('?dryRun=true')).error, /offset 1 of dead-0 is gone.*unchecked=true/);
-  assert.deepEqual(await redrive('?dryRun=true&unchecked=true'), { effects, warnings: [] });
-  assert.deepEqual(await redrive('?unchecked=true'), { effects, warnings: [] });
+  assert.deepEqual(await redrive('?dryRun=true'), { effects, warnings: [] });
+  assert.deepEqual(await redrive(''), { effects, warnings: [] });
   assert.deepEqual(await redrive(''), { effects: [], warnings: [] }, 'each is sent back once');
 
   const read = async (topic: string) => (await web.request(`/_api/topics/${topic}/records?order=oldest`)).body.records;
