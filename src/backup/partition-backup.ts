@@ -2,7 +2,6 @@ import type { Clock, Random } from '../base/index.ts';
 import type { RawPartition } from '../client/index.ts';
 import type { ObjectStore } from '../object-store/index.ts';
 import { batchHeader, iterateBatches, RecordsError, validateBatch } from '../protocol/index.ts';
-import { hasCompactedAway } from './compacted-away.ts';
 import { BackupError } from './errors.ts';
 import { newestManifest, type StoredManifest } from './manifests.ts';
 import { PartitionWriter } from './partition-writer.ts';
@@ -55,7 +54,7 @@ export async function backUpPartition(
   const result = await addOrReplace(source, found, reader, context);
   if (!isCompacted(source.configs) || clock.monotonicMs() - startMs < tombstoneMs) return result;
   // A value may have been read before its compaction, and the place of its tombstone after that had expired.
-  if (await hasCompactedAway((await newestManifest(store, source, signal))!.manifest, startOffset, reader, context))
+  if (await reader.hasCompactedAway((await newestManifest(store, source, signal))!.manifest, startOffset, context))
     context.onDamage?.(
       `${topic}-${partition} was compacted while it was saved, which took longer than its delete.retention.ms, so a restore can show deleted keys. Raise that setting, and repeat the backup`,
     );
@@ -80,7 +79,7 @@ async function addOrReplace(
   const isOutdated =
     saved !== undefined &&
     [saved, source].some(({ configs }) => isCompacted(configs)) &&
-    (await hasCompactedAway(saved, source.startOffset, reader, context));
+    (await reader.hasCompactedAway(saved, source.startOffset, context));
   const adding = new PartitionWriter(source, context, found, false);
   const added = isOutdated ? undefined : await new PartitionBackup(source, context, adding).run(reader);
   if (added !== undefined) return { ...added, missing: [...gapAfterEmpty(found, source), ...added.missing] };

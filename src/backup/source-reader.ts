@@ -1,8 +1,11 @@
 import { type Clock, sleep } from '../base/index.ts';
 import type { RawBatches, RawPartition } from '../client/index.ts';
+import type { ObjectStore } from '../object-store/index.ts';
 import { batchHeader, iterateBatches } from '../protocol/index.ts';
+import type { RemoteManifest, RemoteSegment } from '../tiering/index.ts';
 import { BackupError } from './errors.ts';
 import type { PartitionId } from './manifests.ts';
+import { readSegment } from './segment-reader.ts';
 
 const FETCH_BYTES = 4 * 1024 * 1024;
 /** How long a broker may answer without the records that it had announced. */
@@ -104,6 +107,39 @@ export class SourceReader {
       const next = (await this.#log.fetch(offset, 1, false)).bytes;
       return next.length > 0 && batchHeader.baseOffset(next, 0) >= this.#range.endOffset ? answer : undefined;
     });
+  }
+
+  /**
+   * Whether a partition that begins at `startOffset` has fewer records than one of its saved segments. Only reading tells
+   * what compaction has removed, so this reads the partition up to the first difference.
+   */
+  async hasCompactedAway(
+    saved: RemoteManifest,
+    startOffset: number,
+    { store, signal }: { readonly store: ObjectStore; readonly signal: AbortSignal },
+  ): Promise<boolean> {
+    const segments = saved.segments.filter(({ nextOffset }) => nextOffset > startOffset);
+    if (segments.length === 0) return false;
+    const savedCount = async (segment: RemoteSegment): Promise<number> => {
+      if (segment.baseOffset >= startOffset) return segment.recordsCount;
+      let count = 0;
+      for await (const bytes of readSegment(store, segment, signal))
+        for (const at of iterateBatches(bytes))
+          if (batchHeader.lastOffset(bytes, at) >= startOffset) count += batchHeader.recordsCount(bytes, at);
+      return count;
+    };
+    let [next, present] = [0, 0];
+    for await (const { bytes } of this.batches(Math.max(startOffset, segments[0]!.baseOffset))) {
+      for (const at of iterateBatches(bytes)) {
+        for (; batchHeader.baseOffset(bytes, at) >= segments[next]!.nextOffset; present = 0) {
+          if (present < (await savedCount(segments[next]!))) return true;
+          if (++next === segments.length) return false;
+        }
+        present += batchHeader.recordsCount(bytes, at);
+      }
+    }
+    const hasLater = segments.slice(next + 1).some(({ recordsCount }) => recordsCount > 0);
+    return hasLater || present < (await savedCount(segments[next]!));
   }
 
   async #patiently<Result>(offset: number, attempt: () => Promise<Result | undefined>): Promise<Result> {

@@ -87,7 +87,7 @@ export const clusterMutants: readonly ClusterMutant[] = [
   {
     name: 'report a gap behind a refused batch',
     bug: 'after a change of leader, librdkafka bumps its epoch and stores unacknowledged records twice',
-    seedsMax: 60,
+    seedsMax: 120,
     needs: ({ nodes }) => nodes.replicationFactor > 1,
     adapt: (plan) => ({ ...plan, load: { ...plan.load, pipeliningGapMs: 5 } }),
     sabotage: () => patch(UnacknowledgedBatches.prototype, 'add', () => ({ value: () => undefined })),

@@ -1,5 +1,6 @@
 import type { RestorePlan } from '../../../sim/restore/index.ts';
 import { PartitionWriter } from '../../../src/backup/partition-writer.ts';
+import { SourceReader } from '../../../src/backup/source-reader.ts';
 import { NodeCalls } from '../../../src/cluster/node-calls.ts';
 import { Watermarks } from '../../../src/disaster-recovery/format/watermarks-snapshot.ts';
 import { RestoredLog, TransactionTracker } from '../../../src/recovery-points/index.ts';
@@ -108,6 +109,15 @@ export const restoreMutants: readonly RestoreMutant[] = [
       const faults = [...writes.slice(0, 8), backup, ...writes.slice(8, 16), churn, churn, backup];
       return { ...plan, policies: { a: 'compact', b: 'delete' }, segmentBytes: 1_200, faults };
     },
-    sabotage: () => patch(PartitionWriter.prototype, 'needsEveryRecord', () => ({ get: () => false })),
+    // A backup looks for missing records both among the saved ones and among the new ones.
+    sabotage() {
+      const mends = [
+        patch(SourceReader.prototype, 'hasCompactedAway', () => ({ value: async () => false })),
+        patch(PartitionWriter.prototype, 'needsEveryRecord', () => ({ get: () => false })),
+      ];
+      return () => {
+        for (const mend of mends) mend();
+      };
+    },
   },
 ];
