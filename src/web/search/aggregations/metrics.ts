@@ -38,7 +38,7 @@ function addNumber(stats: Stats, value: number): void {
   if (value > stats.max) stats.max = value;
 }
 
-/** Few enough to stay in the processor's cache. */
+/** The values that `addNumbers` has fetched. They are few enough to stay in the processor's cache. */
 const gathered = new Float64Array(1_024);
 
 /** As `addNumber` for each. A loop that only fetches the values waits for several of them at once. */

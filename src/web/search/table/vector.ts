@@ -388,7 +388,7 @@ function lookedUpRows(owners: Int32Array, positions: Int32Array): Int32Array {
   return rows;
 }
 
-/** In place. */
+/** Converts the times in place. */
 function toMilliseconds(micros: Float64Array): Float64Array {
   for (let at = 0; at < micros.length; at++) micros[at] = Math.floor(micros[at]! / 1_000);
   return micros;

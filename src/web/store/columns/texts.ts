@@ -6,7 +6,7 @@ export class Texts {
   length = 0;
   /** May have room behind the last text, and is replaced when it grows. */
   bytes: Buffer;
-  /** The same bytes, for loops that take four at a time. */
+  /** A view of `bytes`, for loops that read or write four bytes at a time. */
   view: DataView;
   /** Where the length of each text is, and the end of the last. */
   #starts: Int32Array;
