@@ -79,7 +79,7 @@ export class BufferPool {
 
   /** Rounds the size up by at most an eighth. */
   #acquireSmall(sizeBytes: number): Buffer {
-    const grainBytes = 2 ** (28 - Math.clz32(sizeBytes));
+    const grainBytes = 1 << (28 - Math.clz32(sizeBytes));
     const capacity = Math.ceil(sizeBytes / grainBytes) * grainBytes;
     this.#use(capacity);
     const buffer = this.#free.get(capacity)!.pop();

@@ -67,6 +67,10 @@ export function produceHandler(services: HandlerServices): ApiHandler<ProduceReq
         origin: 'client',
         timeoutMs: Math.max(0, request.timeoutMs),
         apiVersion: context.apiVersion,
+        // The steps replace these in copies, which is fast only if they add no property.
+        followsUnacknowledged: false,
+        recordsVerdict: undefined,
+        guard: undefined,
       };
       const checks = new BatchChecks(services, context);
       const appending = { services, context, transaction, checks, unacknowledged: unacknowledgedOf(context) };
@@ -196,7 +200,7 @@ function checkAndWrite(
   }
   const { records } = data;
   return checks.pass(partition, records, (recordsVerdict) => {
-    const checked = recordsVerdict === undefined ? options : { recordsVerdict, ...options };
+    const checked = recordsVerdict === undefined ? options : { ...options, recordsVerdict };
     return transaction === undefined
       ? partition.append(records, checked, memory)
       : transaction.append(partition, records, checked, memory);

@@ -1,13 +1,22 @@
 import { batchHeader, ErrorCode, errorInfo } from '../../protocol/index.ts';
 
-/** Maximum number of partitions tracked for a connection. Beyond it, the oldest is forgotten. */
+/** Maximum number of partitions, and of series, tracked for a connection. Beyond it, the oldest is forgotten. */
 const TRACKED_MAX = 10_000;
 /** No topic has a longer name; limits the size of the keys. */
 const TOPIC_LENGTH_MAX = 249;
 const SEQUENCES = 2 ** 31;
 
+/** The batches of one producer for one topic. */
+interface Series {
+  readonly producerId: number | bigint;
+  readonly topic: string;
+  /** By partition. */
+  readonly latest: Map<number, TrackedBatch>;
+}
+
 export interface TrackedBatch {
-  readonly key: string;
+  readonly series: Series;
+  readonly partition: number;
   readonly producerEpoch: number;
   readonly nextSequence: number;
   /** See AppendOptions.followsUnacknowledged. */
@@ -22,30 +31,58 @@ export interface TrackedBatch {
  * latest.
  */
 export class UnacknowledgedBatches {
-  readonly #latest = new Map<string, TrackedBatch>();
+  readonly #series = new Map<string, Series>();
+  /** Saves making and hashing a key for each batch. */
+  #recent: Series | undefined;
+  #batches = 0;
 
   /** Notes a batch in the order of arrival. `topic` is a name or an id. Undefined: the batch has no producer id. */
   add(topic: string, partition: number, records: Buffer | null): TrackedBatch | undefined {
     if (records === null || records.length < batchHeader.HEADER_BYTES) return undefined;
     const producerId = batchHeader.exactProducerId(records, 0);
     if (producerId < 0 || topic.length > TOPIC_LENGTH_MAX) return undefined;
-    const key = `${producerId} ${partition} ${topic}`;
+    const series = this.#seriesOf(producerId, topic);
     const producerEpoch = batchHeader.producerEpoch(records, 0);
-    const previous = this.#latest.get(key);
+    const previous = series.latest.get(partition);
     const batch = {
-      key,
+      series,
+      partition,
       producerEpoch,
       nextSequence: (batchHeader.lastSequence(records, 0) + 1) % SEQUENCES,
       followsUnacknowledged:
         previous?.producerEpoch === producerEpoch && previous.nextSequence === batchHeader.baseSequence(records, 0),
     };
-    this.#latest.set(key, batch);
-    if (this.#latest.size > TRACKED_MAX) this.#latest.delete(this.#latest.keys().next().value!);
+    series.latest.set(partition, batch);
+    if (previous === undefined) this.#batches++;
+    while (this.#batches > TRACKED_MAX || this.#series.size > TRACKED_MAX) this.#forgetOldest();
     return batch;
   }
 
   settle(batch: TrackedBatch, errorCode: number): void {
-    if (!isSentAgain(errorCode) && this.#latest.get(batch.key) === batch) this.#latest.delete(batch.key);
+    if (!isSentAgain(errorCode) && batch.series.latest.get(batch.partition) === batch) this.#forget(batch);
+  }
+
+  #seriesOf(producerId: number | bigint, topic: string): Series {
+    if (this.#recent?.producerId !== producerId || this.#recent.topic !== topic) {
+      const key = `${producerId} ${topic}`;
+      // Those in use go last.
+      this.#recent = this.#series.get(key) ?? { producerId, topic, latest: new Map() };
+      this.#series.delete(key);
+      this.#series.set(key, this.#recent);
+    }
+    return this.#recent;
+  }
+
+  #forgetOldest(): void {
+    const [key, { latest }] = this.#series.entries().next().value!;
+    const [batch] = latest.values();
+    if (batch === undefined) this.#series.delete(key);
+    else this.#forget(batch);
+  }
+
+  #forget({ series, partition }: TrackedBatch): void {
+    series.latest.delete(partition);
+    this.#batches--;
   }
 }
 

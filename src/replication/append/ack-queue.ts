@@ -82,7 +82,7 @@ export class AckQueue {
   #shrink(): void {
     if (this.#head === 0) return;
     if (this.#head === this.#waiters.length) {
-      this.#waiters.length = 0;
+      this.#waiters = [];
       this.#head = 0;
     } else if (this.#head > 1024) {
       this.#waiters.splice(0, this.#head);
