@@ -7,9 +7,16 @@ import { memoryPlan, ServerConfig, type ServerOptions } from '../../config/index
  */
 const GROWING_PERCENT = 200;
 
+/**
+ * Between two bursts, no request or entry may be alive. V8 then forgets their hidden classes after two collections, and
+ * with them the optimized code, which the next burst would have to compile again.
+ */
+const RETAINING_COLLECTIONS = 1000;
+
 /** Sets how much garbage this process may keep. A lower maximum of the heap would only end the node earlier. */
-export function setHeapGrowth({ mode, owner, settings }: ServerOptions): void {
+export function setHeapGrowth({ owner, settings }: ServerOptions): void {
   const { scale } = memoryPlan(new ServerConfig(settings));
-  if (scale < 1) setFlagsFromString(`--heap-growing-percent=${Math.max(25, Math.round(GROWING_PERCENT * scale ** 2))}`);
-  else if (mode === 'cluster' && owner === undefined) setFlagsFromString(`--heap-growing-percent=${GROWING_PERCENT}`);
+  setFlagsFromString(`--retain-maps-for-n-gc=${RETAINING_COLLECTIONS}`);
+  if (scale < 1 || owner === undefined)
+    setFlagsFromString(`--heap-growing-percent=${Math.max(25, Math.round(GROWING_PERCENT * scale ** 2))}`);
 }
