@@ -172,7 +172,7 @@ class NodeLogManager implements LogManager {
       }),
       onFlushable: (log: MaintainedLog) => this.#flusher.onFlushable(log),
     };
-    this.#checkpoints = new CheckpointWriter({ disk, defer, limits });
+    this.#checkpoints = new CheckpointWriter({ disk, defer, limits, turnFactor: () => this.background.turnFactor() });
     this.#slots = new WalSlots({
       disk: walDisk ?? disk,
       slotBytes: options.walSlotBytes ?? LOG_DEFAULTS.walSlotBytes,
@@ -213,7 +213,9 @@ class NodeLogManager implements LogManager {
   }
 
   get awaitedDiskWork(): readonly (number | undefined)[] {
-    return [this.#queue.awaitedSequence, this.#pending.oldest];
+    // A checkpoint of thousands of files can take seconds on a busy node, without any fault of its disk.
+    const commit = this.#flusher.delaysCommits ? -1 - this.#pending.steps : this.#queue.awaitedSequence;
+    return [commit, this.#pending.oldest];
   }
 
   get walDiskSize(): DiskSize | undefined {
@@ -475,6 +477,7 @@ class NodeLogManager implements LogManager {
       metrics: this.metrics,
       budget: this.#context.budget,
       syncLane: this.background.lane('checkpoint', { isUrgent: () => this.#isUrgent || this.#flusher.isAwaited }),
+      turnFactor: () => this.background.turnFactor(),
       writer: this.#context.writer,
       slots: this.#slots,
       checkpoints: this.#checkpoints,

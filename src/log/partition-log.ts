@@ -150,7 +150,7 @@ export interface LogManager {
   readonly walSequence: number | undefined;
   /**
    * The numbers of the WAL commit that writes wait for, and of the oldest pending operation on the data disk. Each is
-   * undefined if there is none.
+   * undefined if there is none. While the commit waits for a checkpoint, the first changes as long as the disk works.
    */
   readonly awaitedDiskWork: readonly (number | undefined)[];
   /** Writes a checkpoint now. Rejects with DiskError. */

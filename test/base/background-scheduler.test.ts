@@ -88,3 +88,18 @@ test('waiting pieces start when their lane is urgent, also at a stop', async () 
     assert.deepEqual([started, lane.take(MIB)], [3, undefined]);
   }
 });
+
+test('work grows with long turns of the event loop, and shrinks again after short ones', () => {
+  const clock = new ManualClock();
+  const deferred: (() => void)[] = [];
+  const scheduler = new BackgroundScheduler(clock, (callback) => deferred.push(callback));
+  const afterTurns = (count: number, turnMs: number) => {
+    for (let at = 0; at < count; at++) {
+      scheduler.turnFactor();
+      clock.advance(turnMs);
+      deferred.pop()!();
+    }
+    return scheduler.turnFactor();
+  };
+  assert.deepEqual([afterTurns(5, 1), afterTurns(1, 60), afterTurns(1, 5_000), afterTurns(20, 1)], [1, 10, 16, 1]);
+});

@@ -40,6 +40,24 @@ test('direct writes wait for a slow checkpoint at the size of the WAL, since a r
   await filling;
 });
 
+test('commits that wait for a checkpoint count as a hanging disk only while the disk does next to nothing', async () => {
+  const node = await new CountedNode().open();
+  const stuck = Promise.withResolvers<void>();
+  const other = await node.partition(1);
+  await other.append();
+  await other.log.closeSegment();
+  node.delay = (_operation, path) => (path.startsWith('checkpoint') ? stuck.promise : undefined);
+  const filling = node.fill(200, 50_000);
+  await settle();
+  const [before] = node.manager.awaitedDiskWork;
+  await settle();
+  assert.ok(before !== undefined && node.manager.awaitedDiskWork[0] === before);
+  for (let count = 0; count < 300; count++) await readAll(other.log);
+  assert.notEqual(node.manager.awaitedDiskWork[0], before);
+  stuck.resolve();
+  await filling;
+});
+
 test('other jobs get their turn after a slow checkpoint, although enough for the next was written meanwhile', async () => {
   const node = await new CountedNode().open();
   const stuck = Promise.withResolvers<void>();

@@ -88,7 +88,7 @@ class Node {
   #sequence = 0;
 
   constructor(disk: Disk, count = 0, fileNumber = 0) {
-    this.#writer = new CheckpointWriter({ limits: DEFAULT_LIMITS, disk, defer: setImmediate });
+    this.#writer = new CheckpointWriter({ limits: DEFAULT_LIMITS, disk, defer: setImmediate, turnFactor: () => 1 });
     this.#writer.fileNumber = fileNumber;
     this.#isOpen = this.#writer.checkFormat();
     this.logs = someLogs(count);

@@ -28,6 +28,8 @@ const PIECE_BYTES = 256 << 10;
 const PIECE_SECONDS = 0.02;
 /** Longest time until waiting pieces notice a new rate, or that they are urgent. */
 const RECHECK_MS = 100;
+/** The share of a long turn that still counts after the next one. */
+const TURN_MEMORY = 7 / 8;
 
 interface LaneOptions {
   /** Called at each use, because settings can change. */
@@ -49,6 +51,8 @@ export class BackgroundScheduler {
   readonly #waiting = new Set<LaneQueue>();
   #timer: Timer | undefined;
   #isDeferred = false;
+  /** The longest wait of recent deferred callbacks. Each sees only the rest of its turn. */
+  #turnMs = 0;
   #isClosed = false;
 
   /** `defer` runs a callback after the pending events of the event loop. */
@@ -65,6 +69,15 @@ export class BackgroundScheduler {
   get pieceBytes(): number {
     const bytes = this.#commits.bytesPerSecond(this.#clock.monotonicMs()) * PIECE_SECONDS;
     return PIECE_BYTES * Math.max(1, Math.floor(bytes / PIECE_BYTES));
+  }
+
+  /**
+   * How many times its usual amount work should begin in one turn of the event loop. An overloaded node has ten turns a
+   * second instead of thousands, so work that waits for several of them would fall behind the producers. Measures the next turn.
+   */
+  turnFactor(): number {
+    this.#dispatchSoon();
+    return Math.max(1, Math.floor(this.#turnMs / (2 * STEP_MS)));
   }
 
   noteCommit(bytes: number, tookMs: number): void {
@@ -103,6 +116,7 @@ export class BackgroundScheduler {
     const askedMs = this.#clock.monotonicMs();
     this.#defer(() => {
       this.#isDeferred = false;
+      this.#turnMs = Math.max(TURN_MEMORY * this.#turnMs, Math.min(TURN_MS_MAX, this.#clock.monotonicMs() - askedMs));
       if (!this.#isClosed) this.#dispatch(askedMs);
     });
   }

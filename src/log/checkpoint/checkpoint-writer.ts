@@ -28,6 +28,8 @@ export interface CheckpointWriterOptions {
   readonly disk: Disk;
   /** Runs a callback in the next turn of the event loop. */
   readonly defer: (callback: () => void) => void;
+  /** See BackgroundScheduler. */
+  readonly turnFactor: () => number;
   readonly limits: Limits;
 }
 
@@ -149,6 +151,7 @@ export class CheckpointWriter {
     visit: (log: Log) => void,
     end: (logCount: number) => CheckpointEnd,
   ): Promise<CheckpointHead> {
+    const { limits, turnFactor } = this.#options;
     let visited = 0;
     // Includes logs that are created meanwhile.
     for (const log of logs.values()) {
@@ -160,12 +163,15 @@ export class CheckpointWriter {
         if (before === undefined)
           records.add(RecordType.Log, log.number, recordName(facts), (writer) => writeLogFacts(writer, facts));
         else records.add(RecordType.LogChanges, log.number, '', (writer) => writeLogChanges(writer, before, facts));
-        present.set(log.number, this.formatVersion >= 4 ? longLists(facts, this.#options.limits) : undefined);
+        present.set(log.number, this.formatVersion >= 4 ? longLists(facts, limits) : undefined);
       }
       const hasProducers = producers.producers.length > 0 || (producers.isAll && !isNew);
       if (hasProducers) await this.#writeProducers(records, log.number, producers);
       if (records.pendingBytes >= PIECE_BYTES) await records.flush();
-      else if (++visited % this.#options.limits.checkpointLogsPerTurn === 0) await this.#turn();
+      else if (++visited >= limits.checkpointLogsPerTurn * turnFactor()) {
+        visited = 0;
+        await this.#turn();
+      }
     }
     for (const number of present.keys()) {
       if (logs.has(number)) continue;

@@ -1,5 +1,8 @@
 import type { Disk, DiskFile } from './disk.ts';
 
+/** A disk that manages fewer operations than this in a few seconds is of no use. */
+const STEP_OPERATIONS = 256;
+
 /**
  * Tracks the operations on disks that have not ended, so that a disk that hangs is noticed. Removals and truncations
  * are left out, since they take as long as their files are large.
@@ -12,6 +15,11 @@ export class PendingOperations {
   /** The number of the oldest operation that has not ended. */
   get oldest(): number | undefined {
     return this.#pending.values().next().value;
+  }
+
+  /** Rises as long as the disk gets work done. */
+  get steps(): number {
+    return Math.floor((this.#count - this.#pending.size) / STEP_OPERATIONS);
   }
 
   /** Returns the same disk, with its operations tracked. */

@@ -13,6 +13,8 @@ export const CHECKPOINTS_PER_WAL = 4;
  * occupy the I/O threads that acknowledgements wait for. But with a full WAL, these would wait for the whole checkpoint.
  */
 const SYNCS_AT_ONCE = [2, 16, 16, 16, 64];
+/** The limit in long turns of the event loop, in which most syncs have ended and only wait for their callback. */
+const SYNCS_AT_ONCE_MAX = 256;
 /** The scheduler counts at most this for a sync. With many files, their syncs share the bytes between two checkpoints. */
 const SYNC_COST_BYTES_MAX = 256 << 10;
 
@@ -22,6 +24,8 @@ export interface CheckpointerOptions {
   readonly metrics: LogMetrics;
   readonly writer: SegmentWriter;
   readonly syncLane: Lane;
+  /** See BackgroundScheduler. */
+  readonly turnFactor: () => number;
   readonly slots: WalSlots;
   readonly checkpoints: CheckpointWriter;
   readonly salt: Buffer;
@@ -136,12 +140,13 @@ export class Checkpointer {
   }
 
   async #sync(isAwaited: () => boolean): Promise<void> {
-    const { writer, syncLane, slotBytes, slotsPerCheckpoint } = this.#options;
+    const { writer, syncLane, slotBytes, slotsPerCheckpoint, turnFactor } = this.#options;
     const costBytes = (count: number): number =>
       Math.min(SYNC_COST_BYTES_MAX, (slotBytes * slotsPerCheckpoint) / count);
     const before = this.#uncoveredSlots;
-    const atOnce = (): number =>
+    const usual = (): number =>
       (isAwaited() ? undefined : SYNCS_AT_ONCE[this.#uncoveredSlots - before]) ?? SYNCS_AT_ONCE.at(-1)!;
+    const atOnce = (): number => Math.min(SYNCS_AT_ONCE_MAX, usual() * turnFactor());
     await writer.unsynced.sync(atOnce, (count) => syncLane.take(costBytes(count)));
     // The checkpoint depends on frames written before it, such as the entry of an applied membership.
     await this.#options.slots.sync();

@@ -16,6 +16,8 @@ import { MaintenanceQueue } from './maintenance-queue.ts';
 const AGED_CHECKPOINTS = 1.5;
 /** Small flushes that run together. Each takes some turns of the event loop, which are long on a busy node. */
 const FLUSHES_AT_ONCE = 32;
+/** The limit for aged logs in long turns. Each flush has a file open. */
+const AGED_AT_ONCE_MAX = 256;
 /** Share of the memory for tails from which flushes no longer yield. They begin at a half, and leaders wait at three quarters. */
 const URGENT_SHARE = 5 / 8;
 const DISK_FULL_RETRY_MS = 1000;
@@ -88,6 +90,7 @@ export class Flusher {
    */
   readonly #flushable = new Set<number>();
   #isMemoryShort = false;
+  #isTurnOfAged = false;
   readonly #space: DiskSpace;
   #retryTimer: Timer | undefined;
   readonly #roomWaiters: RoomWaiter[] = [];
@@ -106,10 +109,15 @@ export class Flusher {
     return this.#options.budget.isFull ? this.#space.flushError : undefined;
   }
 
+  /** Whether the next commit waits for a checkpoint. */
+  get delaysCommits(): boolean {
+    return this.#roomWaiters.length > 0;
+  }
+
   /** Whether producers or the callers of `queue` wait for a flush or checkpoint, or soon would. */
   get isAwaited(): boolean {
     const { budget } = this.#options;
-    if (this.#roomWaiters.length > 0 || this.queue.hasCallers) return true;
+    if (this.delaysCommits || this.queue.hasCallers) return true;
     return budget.unflushedBytes >= budget.bytesMax * URGENT_SHARE;
   }
 
@@ -121,7 +129,7 @@ export class Flusher {
   /** Errors: DiskError, LogError. */
   checkpoint(): Promise<void> {
     return this.queue.run(async () => {
-      await this.#checkpointer.write(() => this.#roomWaiters.length > 0);
+      await this.#checkpointer.write(() => this.delaysCommits);
       if (!this.#isWalFull) for (const waiter of this.#roomWaiters.splice(0)) waiter.resolve();
     });
   }
@@ -229,22 +237,29 @@ export class Flusher {
   }
 
   #nextCheckpoint(): (() => Promise<void>) | undefined {
-    const isDue = this.#roomWaiters.length > 0 || this.#checkpointer.isDue;
+    const isDue = this.delaysCommits || this.#checkpointer.isDue;
     return isDue && this.#space.flushError === undefined ? () => this.#makeCheckpoint() : undefined;
   }
 
   #nextFlush(): (() => Promise<void>) | undefined {
     if (this.#space.flushError !== undefined) return undefined;
+    // Aged logs get every other turn: on a busy node, the rest never ends, and the checkpoint would have to wait for them.
+    this.#isTurnOfAged = !this.#isTurnOfAged && this.#aged.size > 0 && !this.#options.budget.isFull;
+    if (this.#isTurnOfAged) return () => this.#flushAged();
     const starting = awaitingSegment(this.#flushSoon);
     if (starting.length > 1) return () => allEnded(starting.map((log) => this.#flushOne(log)));
     if (this.#isMemoryShort) return () => this.#freeMemory();
     const [log] = this.#flushSoon;
     if (log !== undefined) return () => this.#flushOne(log);
-    if (this.#aged.size === 0) return undefined;
-    return () => allEnded([...this.#aged].slice(0, FLUSHES_AT_ONCE).map((aged) => this.#flushUnlessHeld(aged)));
+    return this.#aged.size === 0 ? undefined : () => this.#flushAged();
   }
 
   // --- flushes ---
+
+  #flushAged(): Promise<void> {
+    const count = Math.min(AGED_AT_ONCE_MAX, FLUSHES_AT_ONCE * this.#options.turnFactor());
+    return allEnded([...this.#aged.values().take(count)].map((log) => this.#flushUnlessHeld(log)));
+  }
 
   async #flushOne(log: MaintainedLog): Promise<void> {
     this.#flushSoon.delete(log);
@@ -372,7 +387,7 @@ export class Flusher {
     while (due.length > 0)
       await allEnded(due.splice(0, FLUSHES_AT_ONCE).map((log) => this.#holding(log.entryLog, () => this.#flush(log))));
     if (this.#space.flushError === undefined) this.#carryOlderThan(old);
-    await this.#checkpointer.write(() => this.#roomWaiters.length > 0);
+    await this.#checkpointer.write(() => this.delaysCommits);
     if (diskFull !== undefined && diskFull === this.#space.flushError) this.#endDiskFull();
     for (const waiter of this.#roomWaiters.splice(0)) waiter.resolve();
   }

@@ -49,7 +49,7 @@ export class UnsyncedFiles {
 
   /**
    * Syncs all files and folders that have changed before the call. `atOnce`: the number of concurrent syncs, which may
-   * rise meanwhile. Each sync first waits for `turn`, which is told the total number of syncs. Errors: DiskError, which
+   * change meanwhile. Each sync first waits for `turn`, which is told the total number of syncs. Errors: DiskError, which
    * must stop the node.
    */
   async sync(atOnce: () => number, turn: (count: number) => Promise<void> | undefined): Promise<void> {
@@ -92,13 +92,28 @@ async function syncAll(
   sync: (path: string) => Promise<void>,
   atOnce: () => number,
 ): Promise<void> {
-  for (let at = 0; at < paths.length;) {
-    const count = atOnce();
-    const work = async (): Promise<void> => {
-      while (at < paths.length && atOnce() <= count) await sync(paths[at++]!);
-    };
-    await allEnded(Array.from({ length: count }, work));
-  }
+  const workers: Promise<void>[] = [];
+  let [at, running] = [0, 0];
+  const work = async (): Promise<void> => {
+    running++;
+    while (at < paths.length && running <= atOnce()) {
+      const syncing = sync(paths[at++]!);
+      if (running < atOnce()) start();
+      await syncing;
+    }
+    running--;
+  };
+  const start = (): void => {
+    const worker = work();
+    workers.push(worker);
+    worker.catch(() => {
+      at = paths.length;
+    });
+  };
+  start();
+  // Includes the workers that start meanwhile.
+  for (const worker of workers) await Promise.allSettled([worker]);
+  await allEnded(workers);
 }
 
 function folderOf(path: string): string {
