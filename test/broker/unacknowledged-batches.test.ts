@@ -7,7 +7,7 @@ import { batch } from '../log/batches.ts';
 function connection() {
   const batches = new UnacknowledgedBatches();
   const add = (topic: string, partition: number, producerId: number, baseSequence: number) =>
-    batches.add(topic, partition, batch({ values: ['a'], producerId, producerEpoch: 0, baseSequence }))!;
+    batches.add(topic, partition, batch({ baseOffset: 0, values: ['a'], producerId, producerEpoch: 0, baseSequence }))!;
   return { batches, add };
 }
 
