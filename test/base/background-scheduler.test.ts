@@ -89,7 +89,7 @@ test('waiting pieces start when their lane is urgent, also at a stop', async () 
   }
 });
 
-test('work grows with long turns of the event loop, and shrinks again after short ones', () => {
+test('work grows with long turns of the event loop, little after one pause, and shrinks again', () => {
   const clock = new ManualClock();
   const deferred: (() => void)[] = [];
   const scheduler = new BackgroundScheduler(clock, (callback) => deferred.push(callback));
@@ -101,5 +101,5 @@ test('work grows with long turns of the event loop, and shrinks again after shor
     }
     return scheduler.turnFactor();
   };
-  assert.deepEqual([afterTurns(5, 1), afterTurns(1, 60), afterTurns(1, 5_000), afterTurns(20, 1)], [1, 10, 16, 1]);
+  assert.deepEqual([afterTurns(5, 1), afterTurns(1, 5_000), afterTurns(10, 60), afterTurns(20, 1)], [1, 4, 15, 1]);
 });

@@ -40,7 +40,7 @@ test('direct writes wait for a slow checkpoint at the size of the WAL, since a r
   await filling;
 });
 
-test('commits that wait for a checkpoint count as a hanging disk only while the disk does next to nothing', async () => {
+test('commits that wait for a checkpoint see no progress in the reads of consumers', async () => {
   const node = await new CountedNode().open();
   const stuck = Promise.withResolvers<void>();
   const other = await node.partition(1);
@@ -50,10 +50,28 @@ test('commits that wait for a checkpoint count as a hanging disk only while the 
   const filling = node.fill(200, 50_000);
   await settle();
   const [before] = node.manager.awaitedDiskWork;
-  await settle();
-  assert.ok(before !== undefined && node.manager.awaitedDiskWork[0] === before);
   for (let count = 0; count < 300; count++) await readAll(other.log);
-  assert.notEqual(node.manager.awaitedDiskWork[0], before);
+  assert.ok(before !== undefined && node.manager.awaitedDiskWork[0] === before, 'reads are no progress');
+  stuck.resolve();
+  await filling;
+});
+
+test('commits that wait for a checkpoint of many files see the progress of its syncs', async () => {
+  const node = await new CountedNode({}, { clock: systemClock }).open();
+  const quiet = await partitions(node, 150);
+  await Promise.all(quiet.map((each) => each.append()));
+  for (const { log } of quiet) await log.closeSegment();
+  const [first, stuck] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  node.delay = (operation, path) => {
+    if (operation !== 'sync') return undefined;
+    return /^orders-[1-9]/.test(path) ? first.promise : path.startsWith('checkpoint') ? stuck.promise : undefined;
+  };
+  const filling = node.fill(200, 50_000);
+  await settle();
+  const [before] = node.manager.awaitedDiskWork;
+  first.resolve();
+  await settle();
+  assert.ok(![undefined, before].includes(node.manager.awaitedDiskWork[0]));
   stuck.resolve();
   await filling;
 });

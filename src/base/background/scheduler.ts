@@ -28,8 +28,9 @@ const PIECE_BYTES = 256 << 10;
 const PIECE_SECONDS = 0.02;
 /** Longest time until waiting pieces notice a new rate, or that they are urgent. */
 const RECHECK_MS = 100;
-/** The share of a long turn that still counts after the next one. */
-const TURN_MEMORY = 7 / 8;
+/** The weight of one turn in their mean, so that a single pause starts no burst of work. */
+const TURN_WEIGHT = 1 / 8;
+const TURN_FACTOR_MAX = 16;
 
 interface LaneOptions {
   /** Called at each use, because settings can change. */
@@ -51,7 +52,7 @@ export class BackgroundScheduler {
   readonly #waiting = new Set<LaneQueue>();
   #timer: Timer | undefined;
   #isDeferred = false;
-  /** The longest wait of recent deferred callbacks. Each sees only the rest of its turn. */
+  /** The mean wait of recent deferred callbacks: about half a turn. */
   #turnMs = 0;
   #isClosed = false;
 
@@ -77,7 +78,7 @@ export class BackgroundScheduler {
    */
   turnFactor(): number {
     this.#dispatchSoon();
-    return Math.max(1, Math.floor(this.#turnMs / (2 * STEP_MS)));
+    return Math.max(1, Math.min(TURN_FACTOR_MAX, Math.floor(this.#turnMs / STEP_MS)));
   }
 
   noteCommit(bytes: number, tookMs: number): void {
@@ -116,7 +117,7 @@ export class BackgroundScheduler {
     const askedMs = this.#clock.monotonicMs();
     this.#defer(() => {
       this.#isDeferred = false;
-      this.#turnMs = Math.max(TURN_MEMORY * this.#turnMs, Math.min(TURN_MS_MAX, this.#clock.monotonicMs() - askedMs));
+      this.#turnMs += TURN_WEIGHT * (Math.min(TURN_MS_MAX, this.#clock.monotonicMs() - askedMs) - this.#turnMs);
       if (!this.#isClosed) this.#dispatch(askedMs);
     });
   }

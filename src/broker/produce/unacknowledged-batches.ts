@@ -1,6 +1,6 @@
 import { batchHeader, ErrorCode, errorInfo } from '../../protocol/index.ts';
 
-/** Maximum number of partitions, and of series, tracked for a connection. Beyond it, the oldest is forgotten. */
+/** Maximum number of partitions tracked for a connection. Beyond it, the oldest is forgotten. */
 const TRACKED_MAX = 10_000;
 /** No topic has a longer name; limits the size of the keys. */
 const TOPIC_LENGTH_MAX = 249;
@@ -8,6 +8,7 @@ const SEQUENCES = 2 ** 31;
 
 /** The batches of one producer for one topic. */
 interface Series {
+  readonly key: string;
   readonly producerId: number | bigint;
   readonly topic: string;
   /** By partition. */
@@ -31,6 +32,7 @@ export interface TrackedBatch {
  * latest.
  */
 export class UnacknowledgedBatches {
+  /** Only the recent one can be empty. */
   readonly #series = new Map<string, Series>();
   /** Saves making and hashing a key for each batch. */
   #recent: Series | undefined;
@@ -54,7 +56,7 @@ export class UnacknowledgedBatches {
     };
     series.latest.set(partition, batch);
     if (previous === undefined) this.#batches++;
-    while (this.#batches > TRACKED_MAX || this.#series.size > TRACKED_MAX) this.#forgetOldest();
+    if (this.#batches > TRACKED_MAX) this.#forget(this.#series.values().next().value!.latest.values().next().value!);
     return batch;
   }
 
@@ -64,25 +66,17 @@ export class UnacknowledgedBatches {
 
   #seriesOf(producerId: number | bigint, topic: string): Series {
     if (this.#recent?.producerId !== producerId || this.#recent.topic !== topic) {
+      if (this.#recent?.latest.size === 0) this.#series.delete(this.#recent.key);
       const key = `${producerId} ${topic}`;
-      // Those in use go last.
-      this.#recent = this.#series.get(key) ?? { producerId, topic, latest: new Map() };
-      this.#series.delete(key);
-      this.#series.set(key, this.#recent);
+      this.#recent = this.#series.getOrInsertComputed(key, () => ({ key, producerId, topic, latest: new Map() }));
     }
     return this.#recent;
-  }
-
-  #forgetOldest(): void {
-    const [key, { latest }] = this.#series.entries().next().value!;
-    const [batch] = latest.values();
-    if (batch === undefined) this.#series.delete(key);
-    else this.#forget(batch);
   }
 
   #forget({ series, partition }: TrackedBatch): void {
     series.latest.delete(partition);
     this.#batches--;
+    if (series.latest.size === 0 && series !== this.#recent) this.#series.delete(series.key);
   }
 }
 

@@ -59,6 +59,7 @@ export class FileCache {
     }
     this.#files.set(key, cached);
     cached.users++;
+    if (this.#files.size > this.#filesMax) this.#closeOldest();
     try {
       const file = await cached.opening;
       cached.isOpen = true;

@@ -1,7 +1,7 @@
 import type { Disk, DiskFile } from './disk.ts';
 
-/** A disk that manages fewer operations than this in a few seconds is of no use. */
-const STEP_OPERATIONS = 256;
+/** A disk that manages fewer writes and syncs than this in a few seconds is of no use. */
+const STEP_WRITES = 256;
 
 /**
  * Tracks the operations on disks that have not ended, so that a disk that hangs is noticed. Removals and truncations
@@ -11,15 +11,16 @@ export class PendingOperations {
   /** In the order of their start. */
   readonly #pending = new Set<number>();
   #count = 0;
+  #written = 0;
 
   /** The number of the oldest operation that has not ended. */
   get oldest(): number | undefined {
     return this.#pending.values().next().value;
   }
 
-  /** Rises as long as the disk gets work done. */
+  /** Rises as long as writes and syncs succeed. Reads may come from the page cache. */
   get steps(): number {
-    return Math.floor((this.#count - this.#pending.size) / STEP_OPERATIONS);
+    return Math.floor(this.#written / STEP_WRITES);
   }
 
   /** Returns the same disk, with its operations tracked. */
@@ -36,7 +37,7 @@ export class PendingOperations {
       list: (folder) => this.#track(disk.list(folder)),
       makeFolder: (path) => this.#track(disk.makeFolder(path)),
       rename: (from, to) => this.#track(disk.rename(from, to)),
-      syncFolder: (path) => this.#track(disk.syncFolder(path)),
+      syncFolder: (path) => this.#track(disk.syncFolder(path), 1),
       remove: (path) => disk.remove(path),
       removeFolder: (path) => disk.removeFolder(path),
       detach: disk.detach?.bind(disk),
@@ -48,20 +49,23 @@ export class PendingOperations {
 
   #watchFile(file: DiskFile): DiskFile {
     return {
-      write: (buffer, offset, length, position) => this.#track(file.write(buffer, offset, length, position)),
+      write: (buffer, offset, length, position) => this.#track(file.write(buffer, offset, length, position), 1),
       read: (buffer, offset, length, position) => this.#track(file.read(buffer, offset, length, position)),
-      sync: () => this.#track(file.sync()),
+      sync: () => this.#track(file.sync(), 1),
       truncate: (sizeBytes) => file.truncate(sizeBytes),
       sizeBytes: () => this.#track(file.sizeBytes()),
       close: () => file.close(),
     };
   }
 
-  #track<Result>(operation: Promise<Result>): Promise<Result> {
+  #track<Result>(operation: Promise<Result>, writes = 0): Promise<Result> {
     const number = ++this.#count;
     const end = (): void => void this.#pending.delete(number);
     this.#pending.add(number);
-    operation.then(end, end);
+    operation.then(() => {
+      this.#written += writes;
+      end();
+    }, end);
     return operation;
   }
 }

@@ -244,8 +244,7 @@ export class Flusher {
   #nextFlush(): (() => Promise<void>) | undefined {
     if (this.#space.flushError !== undefined) return undefined;
     // Aged logs get every other turn: on a busy node, the rest never ends, and the checkpoint would have to wait for them.
-    this.#isTurnOfAged = !this.#isTurnOfAged && this.#aged.size > 0 && !this.#options.budget.isFull;
-    if (this.#isTurnOfAged) return () => this.#flushAged();
+    if (this.#isTurnOfAged && this.#aged.size > 0 && !this.#options.budget.isFull) return () => this.#flushAged();
     const starting = awaitingSegment(this.#flushSoon);
     if (starting.length > 1) return () => allEnded(starting.map((log) => this.#flushOne(log)));
     if (this.#isMemoryShort) return () => this.#freeMemory();
@@ -257,12 +256,14 @@ export class Flusher {
   // --- flushes ---
 
   #flushAged(): Promise<void> {
+    this.#isTurnOfAged = false;
     const count = Math.min(AGED_AT_ONCE_MAX, FLUSHES_AT_ONCE * this.#options.turnFactor());
     return allEnded([...this.#aged.values().take(count)].map((log) => this.#flushUnlessHeld(log)));
   }
 
   async #flushOne(log: MaintainedLog): Promise<void> {
     this.#flushSoon.delete(log);
+    this.#isTurnOfAged = true;
     await this.#flushUnlessHeld(log, 'whole-blocks');
     if (this.#options.budget.isFull) this.#isMemoryShort = true;
   }
@@ -295,6 +296,7 @@ export class Flusher {
   /** Flushes the logs with the most unflushed bytes, until a quarter of the limit is left. */
   async #freeMemory(): Promise<void> {
     this.#isMemoryShort = false;
+    this.#isTurnOfAged = true;
     const { budget, flushLogBytes } = this.#options;
     const flushable = this.#flushableLogs();
     const { largest, chosen } = largestLogs(flushable, budget.bytesMax);
@@ -426,10 +428,14 @@ export class Flusher {
     this.#space.noteFailedFlush(full);
     for (const waiter of this.#roomWaiters.splice(0)) waiter.reject(full);
     budget.setUnlimited(true);
+    // Concurrent flushes all fail together.
+    if (this.#retryTimer !== undefined) return;
     onDiskFull();
     logger.error({ retryMs: DISK_FULL_RETRY_MS }, `${full.message}; free some space`);
-    this.#retryTimer?.cancel();
-    this.#retryTimer = clock.setTimer(DISK_FULL_RETRY_MS, () => this.queue.push(() => this.#makeCheckpoint()));
+    this.#retryTimer = clock.setTimer(DISK_FULL_RETRY_MS, () => {
+      this.#retryTimer = undefined;
+      this.queue.push(() => this.#makeCheckpoint());
+    });
   }
 
   #endDiskFull(): void {

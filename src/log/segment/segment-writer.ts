@@ -21,6 +21,7 @@ const STAGING_STEP_BYTES = 512 << 10;
 const SMALL_BYTES = 64 << 10;
 /** Size of the reusable buffers, one per concurrent flush, for page-cache writes of up to four times this size. */
 const SPARE_BYTES = 256 << 10;
+const SPARES_MAX = 32;
 /** The scheduler counts at least this for a write, for its system calls. */
 const WRITE_COST_BYTES_MIN = 16 << 10;
 
@@ -346,7 +347,7 @@ export class SegmentWriter {
     } else if (!direct && to - from <= 4 * SPARE_BYTES) {
       const spare = this.#spares.pop() ?? Buffer.allocUnsafeSlow(SPARE_BYTES);
       await this.#writeThrough(spare, segment, entries, from, to, direct);
-      this.#spares.push(spare);
+      if (this.#spares.length < SPARES_MAX) this.#spares.push(spare);
     } else {
       this.#staging ??= this.#options.disk.allocate(STAGING_BYTES);
       this.#stagingBytes = Math.min(
