@@ -108,7 +108,15 @@ describe('a produce request', () => {
   test('Produce passes acks, timeout and version to the partition', async () => {
     await produce([{}], { acks: 1, timeoutMs: 4321 }, 6);
     assert.deepEqual(broker.directory.get('t', 0)!.appended, [
-      { acks: 1, origin: 'client', timeoutMs: 4321, apiVersion: 6 },
+      {
+        acks: 1,
+        origin: 'client',
+        timeoutMs: 4321,
+        apiVersion: 6,
+        followsUnacknowledged: false,
+        recordsVerdict: undefined,
+        guard: undefined,
+      },
     ]);
   });
 
