@@ -305,6 +305,10 @@ class NodeLogManager implements LogManager {
     return { budgetBytes: budget.grantedBytes, waitForRoom: () => this.#flushFor(budget.waitAsFollower()) };
   }
 
+  get isBacklogged(): boolean {
+    return this.#flusher.isBacklogged;
+  }
+
   get isFollowerMemoryFull(): boolean {
     return this.#context.budget.mustLeadersWait;
   }

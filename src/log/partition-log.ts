@@ -141,6 +141,8 @@ export interface LogManager {
   readonly followerMemory: { readonly budgetBytes: number; waitForRoom(): Promise<void> | undefined };
   /** Leaders are granted nothing, because a flush must make room first. */
   readonly isFollowerMemoryFull: boolean;
+  /** Unflushed entries fill so much memory that producers and leaders soon have to wait. */
+  readonly isBacklogged: boolean;
   readonly metrics: LogMetrics;
   readonly space: DiskSpace;
   /** Undefined unless the write-ahead log has a folder of its own. */

@@ -40,6 +40,14 @@ test('a node whose writes are mostly slow is reported, takes no leadership, and 
   assert.deepEqual(after([40, { ...SLOW, writtenBytes: 16e6 }]), [Health.Well], 'large writes take their time');
 });
 
+test('a slow disk is a failure while its backlog fills the memory, but a backlog alone is not', () => {
+  const isBacklogged = true;
+  assert.deepEqual(after([8, SLOW], [1, { isBacklogged }]), [Health.Failing, 'a write takes 240 ms']);
+  assert.equal(after([8, SLOW], [1, { isBacklogged }], [9, SLOW])[0], Health.Degraded);
+  assert.deepEqual(after([8, SLOW], [120, { ...FAST, isBacklogged }]), [Health.Well]);
+  assert.deepEqual(after([5, { ...SLOW, isBacklogged }]), [Health.Well]);
+});
+
 test('a disk that does not answer degrades a node after 1 s, stalls it after 4 s, and is hung after 20 s', () => {
   assert.deepEqual(after([1, { diskWaitMs: 1_000 }]), [Health.Degraded]);
   assert.deepEqual(after([1, { diskWaitMs: 4_000 }]), [Health.Stalled, 'a read or write has waited for 4 s']);

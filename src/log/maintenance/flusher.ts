@@ -116,8 +116,11 @@ export class Flusher {
 
   /** Whether producers or the callers of `queue` wait for a flush or checkpoint, or soon would. */
   get isAwaited(): boolean {
+    return this.delaysCommits || this.queue.hasCallers || this.isBacklogged;
+  }
+
+  get isBacklogged(): boolean {
     const { budget } = this.#options;
-    if (this.delaysCommits || this.queue.hasCallers) return true;
     return budget.unflushedBytes >= budget.bytesMax * URGENT_SHARE;
   }
 

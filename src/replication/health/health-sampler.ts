@@ -7,7 +7,8 @@ import { type Cause, firstVerdict, healthOf, judge, SAMPLE_MS, type Verdict } fr
 const RUNNING_MS_MAX = 1_000;
 
 const WARNINGS: Readonly<Record<Cause, string>> = {
-  'slow-disk': 'a disk of this node hangs, so it hands its partitions to replicas that are well. Check the disks',
+  'slow-disk':
+    'a disk of this node hangs or cannot keep up, so it hands its partitions to replicas that are well. Check the disks',
   pauses:
     'this process is paused again and again, so it hands its partitions to replicas that are well. Check the CPU limit, swap and the host',
   'stalled-commits':
@@ -18,7 +19,7 @@ export interface HealthSamplerOptions {
   readonly clock: Clock;
   /** Undefined on a standalone node, which hands nothing over. */
   readonly logger: Logger | undefined;
-  readonly logs: Pick<LogManager, 'awaitedDiskWork' | 'isFollowerMemoryFull' | 'metrics'>;
+  readonly logs: Pick<LogManager, 'awaitedDiskWork' | 'isFollowerMemoryFull' | 'isBacklogged' | 'metrics'>;
   readonly isServing: () => boolean;
   readonly calmMs: () => number;
 }
@@ -71,6 +72,7 @@ export class HealthSampler {
       blockedMs: this.#blockedMs,
       // Full memory delays this node's acknowledgements. Once it is degraded, its leaders do not blame themselves.
       isRefusing: !isServing() || logs.isFollowerMemoryFull,
+      isBacklogged: logs.isBacklogged,
     };
     [this.#totals, this.#uncommittedMs, this.#blockedMs] = [totals, 0, 0];
     this.verdict = judge(before, sample, calmMs());

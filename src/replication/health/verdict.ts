@@ -51,6 +51,8 @@ export interface Sample {
   readonly blockedMs: number;
   /** The node does not serve clients, or its memory for followers is full. */
   readonly isRefusing: boolean;
+  /** So much waits for the disk that producers soon have to wait too. */
+  readonly isBacklogged: boolean;
 }
 
 export interface Verdict {
@@ -85,7 +87,8 @@ export function firstVerdict(atMs: number): Verdict {
 
 /**
  * Judges a node after one more sample. Overload only degrades it, so an overload of all nodes moves nothing. A failure
- * needs evidence that load cannot produce: a disk that does not answer, pauses without work, or broken connections.
+ * needs evidence that load cannot produce: a disk that does not answer, or is slow and falls behind, pauses without
+ * work, or broken connections.
  * `calmMs`: how long a node must be without either to be well.
  */
 export function judge(before: Verdict, sample: Sample, calmMs: number): Verdict {
@@ -128,6 +131,11 @@ export function judge(before: Verdict, sample: Sample, calmMs: number): Verdict 
     slowSamples = Math.max(0, Math.min(SLOW_SAMPLES, slowSamples + (isSlow ? 1 : -1)));
     const meanMs = Math.round(sample.writeMs / sample.writes);
     if (slowSamples === SLOW_SAMPLES) find('slow-disk', `a write takes ${meanMs} ms`, false);
+  }
+  // A leader need not wait for its own disk, but only as long as its memory takes the records.
+  if (slowSamples > 0 && sample.isBacklogged) {
+    const slow = findings.find(({ cause }) => cause === 'slow-disk');
+    if (slow !== undefined) find('slow-disk', slow.detail, true);
   }
   if (diskWaitMs >= FAILING_AFTER_MS) find('slow-disk', `a read or write has waited for ${roughly(diskWaitMs)}`, true);
   if (sample.blockedMs >= FAILING_AFTER_MS) find('stalled-commits', 'its records did not reach the other nodes', true);
