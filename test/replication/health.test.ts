@@ -14,6 +14,7 @@ const CALM = {
   writtenBytes: 0,
   uncommittedMs: 0,
   blockedMs: 0,
+  isBacklogged: false,
 };
 
 /** Each phase is a number of equal samples. Returns the health and the findings at the end. */
@@ -88,7 +89,12 @@ for (const [at, name] of ['commit', 'operation on the data disk'].entries()) {
   test(`a disk hangs when one ${name} has waited for 20 s in which the process ran`, () => {
     let nowMs = 0;
     const metrics = { walSyncCount: 0, walSyncSeconds: new HistogramCounts([]), walBytes: 0, segmentBytesWritten: 0 };
-    const logs = { awaitedDiskWork: [0, 0], isFollowerMemoryFull: false, metrics: metrics as never };
+    const logs = {
+      awaitedDiskWork: [0, 0],
+      isFollowerMemoryFull: false,
+      isBacklogged: false,
+      metrics: metrics as never,
+    };
     const clock = { wallMs: () => 0, monotonicMs: () => nowMs, setTimer: assert.fail as never };
     const sampler = new HealthSampler({ clock, logger: undefined, logs, isServing: () => true, calmMs: () => 5_000 });
     const healthAfter = (...intervalsMs: number[]): Health => {
