@@ -141,7 +141,7 @@ export interface LogManager {
   readonly followerMemory: { readonly budgetBytes: number; waitForRoom(): Promise<void> | undefined };
   /** Leaders are granted nothing, because a flush must make room first. */
   readonly isFollowerMemoryFull: boolean;
-  /** Unflushed entries fill so much memory that producers and leaders soon have to wait. */
+  /** Unflushed entries are close to the limit of the memory tail, at which producers are blocked. */
   readonly isBacklogged: boolean;
   readonly metrics: LogMetrics;
   readonly space: DiskSpace;

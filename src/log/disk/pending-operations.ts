@@ -1,6 +1,6 @@
 import type { Disk, DiskFile } from './disk.ts';
 
-/** A disk that manages fewer writes and syncs than this in a few seconds is of no use. */
+/** Writes and syncs that count as one step of progress. */
 const STEP_WRITES = 256;
 
 /**

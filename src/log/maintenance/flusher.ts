@@ -246,7 +246,7 @@ export class Flusher {
 
   #nextFlush(): (() => Promise<void>) | undefined {
     if (this.#space.flushError !== undefined) return undefined;
-    // Aged logs get every other turn: on a busy node, the rest never ends, and the checkpoint would have to wait for them.
+    // Aged logs get every other turn: other flushes would starve them, and delay the next checkpoint.
     if (this.#isTurnOfAged && this.#aged.size > 0 && !this.#options.budget.isFull) return () => this.#flushAged();
     const starting = awaitingSegment(this.#flushSoon);
     if (starting.length > 1) return () => allEnded(starting.map((log) => this.#flushOne(log)));

@@ -51,7 +51,7 @@ export interface Sample {
   readonly blockedMs: number;
   /** The node does not serve clients, or its memory for followers is full. */
   readonly isRefusing: boolean;
-  /** So much waits for the disk that producers soon have to wait too. */
+  /** Unflushed entries are close to the limit of the memory tail, at which producers are blocked. */
   readonly isBacklogged: boolean;
 }
 
