@@ -3,7 +3,7 @@ import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { silentLogger, systemClock } from '../src/base/index.ts';
 import { Balancer, type BalancerOptions } from '../src/cluster/balance/balancer.ts';
-import { Surveyor, type SurveyorOptions } from '../src/cluster/balance/survey.ts';
+import { Surveyor, type SurveyorOptions, type Usage } from '../src/cluster/balance/survey.ts';
 import { ServerConfig } from '../src/config/index.ts';
 import { type Metadata, MetadataState } from '../src/metadata/index.ts';
 
@@ -30,7 +30,13 @@ async function measurePlanner(): Promise<void> {
   const sizeOf = (topic: number, at: number): number => (((topic * 100 + at) * 37) % 200) * 2 ** 20;
   const sizes = JSON.stringify({
     sizes: state.topics().map(({ id, partitions }, topic) => [id, partitions.map((_, at) => sizeOf(topic, at))]),
-  });
+    withoutRoom: [],
+    damaged: [],
+    checked: {},
+    inSync: Object.fromEntries(
+      state.topics().map(({ id, partitions }) => [id, partitions.map((_, at) => state.assignment(id, at)!.replicas)]),
+    ),
+  } satisfies Usage);
   const pauses = monitorEventLoopDelay({ resolution: 1 });
   let beganMs: number | undefined;
   const call = async (): Promise<unknown> => {

@@ -20,7 +20,7 @@ import { mayTake, type ReplicaCondition } from './replica-condition.ts';
 const USAGE_TIMEOUT_MS = 5_000;
 
 /** What a member reports about its storage. */
-interface Usage {
+export interface Usage {
   /** Bytes on its disk, by topic and partition; 0 where it has no replica. */
   readonly sizes: readonly (readonly [topicId: Uuid, bytes: readonly number[]])[];
   readonly disk?: PlanDisk | undefined;
