@@ -1,13 +1,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { Steps, silentLogger, systemClock } from '../../src/base/index.ts';
 import { PartitionMirror, type Route } from '../../src/links/mirror/partition-mirror.ts';
 import type { Link } from '../../src/links/types.ts';
 import type { LinkNote } from '../../src/log/index.ts';
+import type { FetchResponsePartitionData } from '../../src/protocol/generated/fetch.ts';
+import { batchHeader, buildEmptyBatch } from '../../src/protocol/index.ts';
 import type { RaftPartition } from '../../src/replication/index.ts';
 
 /** A copy with the offsets 0 to 9 of epoch 2. */
-function copyOfTen() {
+function copyOfTen(waitForRoom: () => Promise<void> | undefined = () => undefined) {
   const linkNote: LinkNote = { startOffset: 0, epochs: [[2, 0, false]], completeMs: 0 };
   const log = { linkNote, logStartOffset: 0, logEndOffset: 10, highWatermark: 10, lastStableOffset: 10 };
   const partition = {
@@ -15,16 +18,21 @@ function copyOfTen() {
     partition: 0,
     isLeader: true,
     leaderEpoch: 1,
-    settings: {},
+    settings: { segmentBytesMax: 1 << 20 },
     log,
     setPromoting: () => {},
+    async append(batch: Buffer) {
+      log.logEndOffset = batchHeader.lastOffset(batch, 0) + 1;
+      return { errorCode: 0 };
+    },
     proposeLinkNote(note: LinkNote) {
       log.linkNote = note;
       return true;
     },
   };
   const counts = { copiedBytes: 0, acceptedGaps: 0 };
-  const context = { link: { name: 'move' } as Link, clock: systemClock, logger: silentLogger, counts };
+  const link = { name: 'move' } as Link;
+  const context = { link, clock: systemClock, logger: silentLogger, partitions: { waitForRoom }, counts };
   const copy = new PartitionMirror(partition as unknown as RaftPartition, 'id', context);
   const route: Route = { broker: 'source:1', leaderEpoch: 3, isChecked: false, isNew: true };
   copy.route = route;
@@ -52,3 +60,23 @@ test('after a pause, a partition is not copying until its source has answered', 
   copy.follow('promoting');
   assert.equal(copy.report().state, 'starting');
 });
+
+for (const [state, endOffset] of [
+  ['copying', 13],
+  ['paused', 11],
+] as const) {
+  test(`the rest of a response waits for memory, and a link that is then ${state} ends at ${endOffset}`, async () => {
+    const room = Promise.withResolvers<void>();
+    const { copy, route, log } = copyOfTen(() => room.promise);
+    const records = Buffer.concat([10, 11, 12].map((offset) => buildEmptyBatch(offset, offset + 1)));
+    const answer = { records, logStartOffset: 0, lastStableOffset: 13, highWatermark: 13 };
+    const taken = copy.take(route, answer as FetchResponsePartitionData, 0, new Steps(systemClock));
+    while (log.logEndOffset === 10) await sleep(1);
+    await sleep(20);
+    assert.equal(log.logEndOffset, 11);
+    copy.follow(state);
+    room.resolve();
+    await taken;
+    assert.equal(log.logEndOffset, endOffset);
+  });
+}

@@ -41,9 +41,9 @@ export class MirrorFetcher {
 
   /** `allLanes`: the number of lanes of all links on this event loop. */
   constructor(services: LinkServices, link: Link, allLanes: () => number) {
-    const { clock, logger } = services;
+    const { clock, logger, partitions } = services;
     this.#services = services;
-    this.#context = { link, clock, logger, counts: { copiedBytes: 0, acceptedGaps: 0 } };
+    this.#context = { link, clock, logger, partitions, counts: { copiedBytes: 0, acceptedGaps: 0 } };
     this.#laneContext = {
       services,
       rate: new FetchRate(clock),

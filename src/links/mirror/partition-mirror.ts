@@ -4,7 +4,7 @@ import type { FetchResponsePartitionData } from '../../protocol/generated/fetch.
 import { batchHeader, buildEmptyBatch } from '../../protocol/index.ts';
 import type { RaftPartition } from '../../replication/index.ts';
 import { acceptsGaps } from '../gaps.ts';
-import type { Link, PartitionReport, PartitionState, TopicState } from '../types.ts';
+import type { Link, LinkServices, PartitionReport, PartitionState, TopicState } from '../types.ts';
 import { Lag } from './lag.ts';
 import { withLostMarkers } from './lost-markers.ts';
 import { MirrorLog } from './mirror-log.ts';
@@ -29,6 +29,7 @@ export interface MirrorContext {
   readonly link: Link;
   readonly clock: Clock;
   readonly logger: Logger;
+  readonly partitions: Pick<LinkServices['partitions'], 'waitForRoom'>;
   readonly counts: { copiedBytes: number; acceptedGaps: number };
 }
 
@@ -316,7 +317,7 @@ export class PartitionMirror {
   /** Appends batches until the log refuses one; the next fetch begins at the log end in any case. */
   async #append(route: Route, found: SourceBatches, from: number, steps: Steps): Promise<void> {
     const { log } = this;
-    const { clock, counts } = this.#context;
+    const { clock, counts, partitions } = this.#context;
     const { note } = log;
     if (note === undefined || this.route !== route || log.endOffset !== from) return this.#refused(route);
     const epochs = withEpochs(note.epochs, from, found.epochs);
@@ -331,7 +332,9 @@ export class PartitionMirror {
       if (!log.append(batch, next)) return this.#refused(route);
       counts.copiedBytes += batch.length;
       next = batchHeader.lastOffset(batch, 0) + 1;
-      if (steps.isOver) await steps.next();
+      // One response can be larger than the memory tail, above all with small batches.
+      const pause = partitions.waitForRoom() ?? (steps.isOver ? steps.next() : undefined);
+      if (pause !== undefined) await pause;
       if (this.route !== route) return;
     }
   }
