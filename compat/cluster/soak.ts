@@ -117,7 +117,8 @@ function growth(id: number, readings: readonly RoundReading[]): string[] {
 
 async function main(stage: Stage): Promise<void> {
   Object.assign(process.env, collectableEnvironment);
-  const cluster = await stage.cluster();
+  // Idle partitions open their first segments when the write-ahead log is reused, which is late in a short run.
+  const cluster = await stage.cluster({ settings: { 'offsets.topic.num.partitions': `${partitions}` } });
   const until = performance.now() + Number(values.hours) * 3_600_000;
   const readings = new Map<number, RoundReading[]>(cluster.nodes.map(({ id }) => [id, []]));
   let hasNodeEnded = false;
