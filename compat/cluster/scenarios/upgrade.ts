@@ -147,8 +147,12 @@ function succeeding(cluster: Cluster): (line: string, input?: string) => Promise
   };
 }
 
+const TOO_OLD = /cannot run beside .* to 0.7.0 first, .* or stop all nodes/;
+/** If the old nodes refuse the new one too, it may report their reason instead of its own. */
+const TOO_OLD_FOR_BOTH = new RegExp(`${TOO_OLD.source}|no feature level in common: upgrade one release at a time`);
+
 /** Upgrades three nodes from a release that is too old for a rolling upgrade. */
-function skippingUpgrade(version: string): Scenario {
+function skippingUpgrade(version: string, refusal = TOO_OLD): Scenario {
   return {
     shows: `a node refuses to run beside ${version}, says why, and can go back; once all are upgraded, all records are there`,
     chronikOnly: true,
@@ -164,7 +168,7 @@ function skippingUpgrade(version: string): Scenario {
       const first = cluster.node(3);
       await first.stop();
       first.program = undefined;
-      await refuses(stage, first, /cannot run beside .* to 0.7.0 first, .* or stop all nodes/);
+      await refuses(stage, first, refusal);
       await run('produce kept', 'beside-the-refused-node\n');
       first.program = older;
       await cluster.launch();
@@ -213,5 +217,5 @@ export const upgrades: Readonly<Record<string, Scenario>> = {
   'search-upgrade': searchUpgrade,
   'mixed-releases': mixedReleases,
   'upgrade-from-0.6': skippingUpgrade('0.6.0'),
-  'upgrade-from-0.3': { ...skippingUpgrade('0.3.0'), isExtra: true },
+  'upgrade-from-0.3': { ...skippingUpgrade('0.3.0', TOO_OLD_FOR_BOTH), isExtra: true },
 };
