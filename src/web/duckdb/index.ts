@@ -1,6 +1,6 @@
 export { duckBindings, type Vector } from './bindings.ts';
 export { missingDuckDb } from './installed.ts';
-export { createMemoryWatch, EndRank, isBloated, type MemoryExcess, processBytesMax } from './memory-watch.ts';
+export { EndRank, isBloated, type MemoryExcess, processBytesMax } from './memory-watch.ts';
 export {
   assignString,
   chunkVector,
@@ -14,3 +14,5 @@ export {
   storeStrings,
   structChild,
 } from './vectors.ts';
+export type { WatchRecord } from './watch-record.ts';
+export { createMemoryWatch } from './watch-thread.ts';

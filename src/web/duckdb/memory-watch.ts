@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { type Clock, type ContainerMemory, containerMemory, systemClock, type Timer } from '../../base/index.ts';
+import { type Clock, type ContainerMemory, systemClock, type Timer } from '../../base/index.ts';
 
 const MIB = 2 ** 20;
 const [CHECK_MS_MIN, CHECK_MS_MAX] = [2, 20];
@@ -24,10 +24,9 @@ export interface MemoryExcess {
 }
 
 interface Watched {
-  readonly pid: number | undefined;
-  readonly bytesMax: number;
-  /** When the container is full, the lowest rank ends first, and within it the largest process. */
-  readonly rank: () => number;
+  readonly pid: number;
+  /** Both may change. When the container is full, the lowest rank ends first, and within it the largest process. */
+  readonly limits: { readonly bytesMax: number; readonly rank: number };
   /** Must kill the process. */
   readonly onExcess: (excess: MemoryExcess) => void;
 }
@@ -70,11 +69,11 @@ export class MemoryWatch {
 
   #check(): void {
     for (const each of this.#running)
-      if (this.#bytesOf(each.pid) > each.bytesMax) this.#end(each, 'process', each.bytesMax);
+      if (this.#bytesOf(each.pid) > each.limits.bytesMax) this.#end(each, 'process', each.limits.bytesMax);
     const freeBytes = this.#freeBytes();
     if (freeBytes < 0) {
       const [first] = [...this.#running].sort(
-        (a, b) => a.rank() - b.rank() || this.#bytesOf(b.pid) - this.#bytesOf(a.pid),
+        (a, b) => a.limits.rank - b.limits.rank || this.#bytesOf(b.pid) - this.#bytesOf(a.pid),
       );
       if (first !== undefined) this.#end(first, 'container', this.#container!.limitBytes);
     }
@@ -96,9 +95,6 @@ export class MemoryWatch {
     watched.onExcess({ of, limitMegabytes: Math.round(limitBytes / MIB) });
   }
 }
-
-/** For `WebHost.shared`: queries and the table writer have one watch. */
-export const createMemoryWatch = (): MemoryWatch => new MemoryWatch(containerMemory());
 
 /** Whether an idle process has kept so much memory, beside `neededBytes`, that its next query would have too little. */
 export function isBloated(pid: number | undefined, neededBytes = 0): boolean {

@@ -7,7 +7,7 @@ import { Channel, type ChannelMessage, sendToChild, workerFile } from '../../bas
 import { memoryPlan } from '../../config/index.ts';
 import { schemaMethods } from '../../schemas/index.ts';
 import type { WebHost } from '../api/index.ts';
-import { createMemoryWatch, EndRank, processBytesMax } from '../duckdb/index.ts';
+import { createMemoryWatch, EndRank, type MemoryExcess, processBytesMax } from '../duckdb/index.ts';
 import { ENGINE_BYTES, type ToWriter, type WriterHost } from './writer-messages.ts';
 
 const HEAP = '--max-old-space-size=512';
@@ -52,27 +52,15 @@ export class WriterProcess {
       output = (output + text).slice(-OUTPUT_MAX);
     });
     const { promise, resolve } = Promise.withResolvers<string>();
-    let excess: string | undefined;
-    const endWatch = shared.get(createMemoryWatch).add({
-      pid: child.pid,
-      bytesMax: processBytesMax(ENGINE_BYTES) + RECORDS_BYTES,
-      rank: () => EndRank.TableWriter,
-      onExcess: ({ of, limitMegabytes }) => {
-        excess =
-          of === 'process'
-            ? `it has needed more than ${limitMegabytes} MB of memory`
-            : `the node's container or machine has nearly reached its memory limit of ${limitMegabytes} MB: raise that limit`;
-        child.kill('SIGKILL');
-      },
-    });
+    const bytesMax = processBytesMax(ENGINE_BYTES) + RECORDS_BYTES;
+    const watched = shared.get(createMemoryWatch).add(child, bytesMax, EndRank.TableWriter);
     child.on('error', (error) => resolve(error.message));
-    child.once('close', (code, signal) =>
-      resolve(excess ?? /^.*Error\b.*: .*/im.exec(output)?.[0] ?? (signal === null ? `exit code ${code}` : signal)),
-    );
-    this.ended = promise.finally(() => {
-      endWatch();
-      rmSync(folder, { recursive: true, force: true });
+    child.once('close', (code, signal) => {
+      const { excess } = watched;
+      if (excess !== undefined) resolve(reasonOf(excess));
+      else resolve(/^.*Error\b.*: .*/im.exec(output)?.[0] ?? signal ?? `exit code ${code}`);
     });
+    this.ended = promise.finally(() => rmSync(folder, { recursive: true, force: true }));
     send({ kind: 'start', facts, folder });
   }
 
@@ -80,6 +68,12 @@ export class WriterProcess {
     this.#child.kill('SIGKILL');
     await this.ended;
   }
+}
+
+function reasonOf({ of, limitMegabytes }: MemoryExcess): string {
+  return of === 'process'
+    ? `it has needed more than ${limitMegabytes} MB of memory`
+    : `the node's container or machine has nearly reached its memory limit of ${limitMegabytes} MB: raise that limit`;
 }
 
 function emptyFolder(dataDir: string | null): string {

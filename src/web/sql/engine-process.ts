@@ -7,7 +7,14 @@ import { Channel, type ChannelMessage, onChildEnd, PRIVATE_FOLDER, sendToChild, 
 import { memoryPlan } from '../../config/index.ts';
 import { schemaMethods } from '../../schemas/index.ts';
 import type { WebServices } from '../api/index.ts';
-import { createMemoryWatch, EndRank, isBloated, type MemoryExcess, processBytesMax } from '../duckdb/index.ts';
+import {
+  createMemoryWatch,
+  EndRank,
+  isBloated,
+  type MemoryExcess,
+  processBytesMax,
+  type WatchRecord,
+} from '../duckdb/index.ts';
 import { scanSource } from '../scan/index.ts';
 import type { EngineLimits, EngineQuery, EngineQuestions, FromEngine, SqlFailure, ToEngine } from './messages.ts';
 import { SqlError } from './sql-error.ts';
@@ -28,12 +35,11 @@ export class EngineProcess {
   readonly #folder: string;
   readonly #linkFolder: string | null;
   readonly #channel: Channel<object>;
+  readonly #watched: WatchRecord;
   #events: Exclude<FromEngine, ChannelMessage>[] = [];
   #onEvent = (): void => {};
   #hasEnded = false;
   #catalogueBytes = 0;
-  /** Why the process has ended. */
-  #failure = CRASHED;
 
   private constructor(child: ChildProcess, folder: string, services: WebServices, bytesMax: number) {
     this.#child = child;
@@ -47,22 +53,8 @@ export class EngineProcess {
     };
     this.#channel = new Channel((message) => this.#send(message), methods);
     child.on('message', (message: FromEngine) => this.#receive(message));
-    const catalogueBytes = (): number => this.#catalogueBytes;
-    const endWatch = services.host.shared.get(createMemoryWatch).add({
-      pid: child.pid,
-      get bytesMax() {
-        return bytesMax + catalogueBytes();
-      },
-      rank: () => (this.isBusy ? EndRank.Query : EndRank.IdleEngine),
-      onExcess: (excess) => {
-        this.#failure = outOfMemory(excess);
-        child.kill('SIGKILL');
-      },
-    });
-    onChildEnd(child, () => {
-      endWatch();
-      this.#end();
-    });
+    this.#watched = services.host.shared.get(createMemoryWatch).add(child, bytesMax, EndRank.IdleEngine);
+    onChildEnd(child, () => this.#end());
   }
 
   static async start(services: WebServices, limits: EngineLimits): Promise<EngineProcess> {
@@ -96,7 +88,13 @@ export class EngineProcess {
   }
 
   /** True while a query is running or being cancelled. */
-  isBusy = false;
+  get isBusy(): boolean {
+    return this.#watched.rank === EndRank.Query;
+  }
+
+  set isBusy(isBusy: boolean) {
+    this.#watched.rank = isBusy ? EndRank.Query : EndRank.IdleEngine;
+  }
 
   /**
    * Runs a query, with backpressure on its rows. The query ends when the caller stops iterating or `signal` aborts,
@@ -124,7 +122,7 @@ export class EngineProcess {
         signal.throwIfAborted();
         const event = this.#events.shift();
         if (event === undefined) {
-          if (this.#hasEnded) throw new SqlError(this.#failure);
+          if (this.#hasEnded) throw new SqlError(failureOf(this.#watched.excess));
           await this.#nextEvent();
           continue;
         }
@@ -172,8 +170,10 @@ export class EngineProcess {
 
   #receive(message: FromEngine): void {
     if (this.#channel.receive(message)) return;
-    if (message.kind === 'catalogue') this.#catalogueBytes = CATALOGUE_BYTES;
-    else this.#events.push(message);
+    if (message.kind === 'catalogue') {
+      this.#watched.bytesMax += CATALOGUE_BYTES - this.#catalogueBytes;
+      this.#catalogueBytes = CATALOGUE_BYTES;
+    } else this.#events.push(message);
     this.#onEvent();
   }
 
@@ -205,7 +205,10 @@ const CRASHED: SqlFailure = {
   hint: "read less of the topic, raise the container's memory limit, or lower sql.memory.bytes so that the engine writes to disk earlier",
 };
 
-function outOfMemory({ of, limitMegabytes }: MemoryExcess): SqlFailure {
+/** Why an engine has ended during a query. */
+function failureOf(excess: MemoryExcess | undefined): SqlFailure {
+  if (excess === undefined) return CRASHED;
+  const { of, limitMegabytes } = excess;
   if (of === 'container')
     return {
       status: 400,

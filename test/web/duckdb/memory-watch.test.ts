@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { test } from 'node:test';
 import { EndRank, MemoryWatch } from '../../../src/web/duckdb/memory-watch.ts';
+import { WatchThread } from '../../../src/web/duckdb/watch-thread.ts';
 import { ManualClock } from '../../log/manual-clock.ts';
 
 const MIB = 2 ** 20;
@@ -14,8 +17,7 @@ function container(sizes: number[], ranks: readonly number[]) {
   const removals = ranks.map((rank, at) =>
     watch.add({
       pid: at + 1,
-      bytesMax: 500 * MIB,
-      rank: () => rank,
+      limits: { bytesMax: 500 * MIB, rank },
       onExcess: ({ of, limitMegabytes }) => ended.push(`${at + 1}: ${of} ${limitMegabytes}`),
     }),
   );
@@ -50,4 +52,15 @@ test('a query that grows while another frees its memory is ended too', () => {
 
 test('a process has its own limit, also while the container has room', () => {
   assert.deepEqual(container([100, 100], [EndRank.Query]).resize(1, 501), ['1: process 500']);
+});
+
+test('a process is ended while the main thread is busy', { skip: process.platform !== 'linux' }, async (t) => {
+  const child = spawn(process.execPath, ['-e', 'setTimeout(() => {}, 60_000)']);
+  t.after(() => child.kill());
+  const record = new WatchThread().add(child, 500 * MIB, EndRank.Query);
+  record.bytesMax = MIB;
+  const cell = new Int32Array(new SharedArrayBuffer(4));
+  for (let waits = 0; waits < 3_000 && record.excess === undefined; waits++) Atomics.wait(cell, 0, 0, 10);
+  assert.deepEqual(record.excess, { of: 'process', limitMegabytes: 1 });
+  assert.deepEqual(await once(child, 'exit'), [null, 'SIGKILL']);
 });
