@@ -124,6 +124,9 @@ async function run(): Promise<void> {
   });
   await check('table writer', tableOutcome);
   await check('search', () => post('/big/_search', { size: 10_000 }));
+  await check('searches at once', async () => {
+    await Promise.all(Array.from({ length: 8 }, () => post('/big/_search', { size: 10_000, timeout: '4m' }, false)));
+  });
   await check('buckets', () => post('/big/_search', { aggs: { all: { terms: { field: 'text.keyword' } } } }));
   expect(server.running, `the node has ended:\n${server.logTail()}`);
 }

@@ -1,3 +1,4 @@
+import { memoryPlan } from '../../config/index.ts';
 import type { MakeWebModule } from '../api/index.ts';
 import { sharedStore } from '../store/index.ts';
 import { SearchEngine } from './engine/engine.ts';
@@ -21,7 +22,7 @@ import { sharedVectors } from './vectors/vector-store.ts';
 export const searchModule: MakeWebModule = (host) => {
   const store = host.shared.get(sharedStore);
   const vectors = host.shared.get(sharedVectors);
-  const engine = new SearchEngine(host.shared.get(sharedLookUps));
+  const engine = new SearchEngine(host.shared.get(sharedLookUps), memoryPlan(host.config).scale);
   return {
     async routes(app) {
       speakElastic(app, host);

@@ -20,6 +20,8 @@ import { chosenTopics, sameTopics, type TopicChoice, withRecords } from './topic
 
 /** Maximum number of searches that run, and that wait for their turn. More are refused, as in Elasticsearch. */
 const [RUNNING_MAX, WAITING_MAX] = [32, 1_000];
+/** Fewer searches for more than this many hits run at once, since they keep them in heaps that all searches share. */
+const [MANY_HITS, LARGE_RUNNING_MAX] = [500, 4];
 
 export interface Search {
   readonly running: RunningSearch;
@@ -34,10 +36,13 @@ export class SearchEngine {
   startedCount = 0;
   readonly #sampled = new SampledHints(this);
   readonly #turns = new Limiter(RUNNING_MAX);
+  readonly #largeTurns: Limiter;
   #count = 0;
 
-  constructor(index: SearchIndex | undefined) {
+  /** `scale`: that of the memory plan. */
+  constructor(index: SearchIndex | undefined, scale = 1) {
     this.index = index;
+    this.#largeTurns = new Limiter(Math.max(1, Math.floor(LARGE_RUNNING_MAX * scale)));
   }
 
   get runningCount(): number {
@@ -154,12 +159,16 @@ export class SearchEngine {
       );
     this.#count++;
     this.startedCount++;
-    const turn = this.#turns.enter();
+    const large = running.request.from + running.request.size > MANY_HITS ? this.#largeTurns : undefined;
+    const turn = large?.enter()?.then(() => this.#turns.enter()) ?? this.#turns.enter();
     try {
       await running.run(signal, turn);
     } finally {
       this.#count--;
-      void Promise.resolve(turn).then(() => this.#turns.leave());
+      void Promise.resolve(turn).then(() => {
+        this.#turns.leave();
+        large?.leave();
+      });
     }
     if (!signal.aborted) await advise?.(signal);
   }
