@@ -1,7 +1,10 @@
 import type { ChildProcess } from 'node:child_process';
 import { Worker } from 'node:worker_threads';
-import { workerFile } from '../../base/index.ts';
+import { type Logger, workerFile } from '../../base/index.ts';
 import { WatchRecord } from './watch-record.ts';
+
+/** The watch keeps next to nothing on its heap. */
+const RESOURCE_LIMITS = { maxYoungGenerationSizeMb: 3, codeRangeSizeMb: 16 };
 
 /** Without `numbers`, the process has ended. */
 export interface ToWatch {
@@ -14,28 +17,58 @@ export interface ToWatch {
  * more than the reserve in one turn, as for the response to a large search.
  */
 export class WatchThread {
+  readonly #logger: Logger;
+  readonly #program: URL;
+  readonly #children = new Set<ChildProcess>();
   #worker: Worker | undefined;
-  #count = 0;
+
+  constructor(logger: Logger, program = workerFile('web/duckdb/watch')) {
+    this.#logger = logger;
+    this.#program = program;
+  }
 
   /** Watches `child` until it ends. Changes of the result take effect at once. */
   add(child: ChildProcess, bytesMax: number, rank: number): WatchRecord {
     const record = Object.assign(new WatchRecord(), { bytesMax, rank });
     const { pid } = child;
-    if (pid === undefined) return record;
-    this.#worker ??= new Worker(workerFile('web/duckdb/watch'));
-    const worker = this.#worker;
-    worker.unref();
-    worker.postMessage({ pid, numbers: record.numbers } satisfies ToWatch);
-    this.#count++;
+    if (pid === undefined || process.platform !== 'linux') return record;
+    this.#children.add(child);
     child.once('exit', () => {
-      worker.postMessage({ pid } satisfies ToWatch);
-      if (--this.#count > 0) return;
-      this.#worker = undefined;
-      void worker.terminate();
+      this.#children.delete(child);
+      if (this.#children.size === 0) this.#stop();
+      else this.#worker?.postMessage({ pid } satisfies ToWatch);
     });
+    try {
+      this.#worker ??= this.#start();
+      this.#worker.postMessage({ pid, numbers: record.numbers } satisfies ToWatch);
+    } catch (error) {
+      this.#fail(error);
+    }
     return record;
+  }
+
+  #start(): Worker {
+    const worker = new Worker(this.#program, { resourceLimits: RESOURCE_LIMITS });
+    worker.on('error', (error) => this.#fail(error));
+    worker.unref();
+    return worker;
+  }
+
+  #stop(): void {
+    void this.#worker?.terminate();
+    this.#worker = undefined;
+  }
+
+  /** A process that nobody watches could fill the container. Its successor gets a new thread. */
+  #fail(error: unknown): void {
+    this.#logger.error(
+      { err: error },
+      'the memory watch has failed, so running queries and the table writer are ended',
+    );
+    this.#stop();
+    for (const child of this.#children) child.kill('SIGKILL');
   }
 }
 
 /** For `WebHost.shared`: queries and the table writer have one watch. */
-export const createMemoryWatch = (): WatchThread => new WatchThread();
+export const createMemoryWatch = ({ logger }: { readonly logger: Logger }): WatchThread => new WatchThread(logger);

@@ -80,7 +80,7 @@ export class EngineProcess {
   }
 
   get hasEnded(): boolean {
-    return this.#hasEnded;
+    return this.#hasEnded || this.#watched.excess !== undefined;
   }
 
   get isBloated(): boolean {

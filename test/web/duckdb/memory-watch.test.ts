@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { test } from 'node:test';
+import { type TestContext, test } from 'node:test';
+import { silentLogger } from '../../../src/base/index.ts';
 import { EndRank, MemoryWatch } from '../../../src/web/duckdb/memory-watch.ts';
 import { WatchThread } from '../../../src/web/duckdb/watch-thread.ts';
 import { ManualClock } from '../../log/manual-clock.ts';
@@ -54,13 +55,31 @@ test('a process has its own limit, also while the container has room', () => {
   assert.deepEqual(container([100, 100], [EndRank.Query]).resize(1, 501), ['1: process 500']);
 });
 
-test('a process is ended while the main thread is busy', { skip: process.platform !== 'linux' }, async (t) => {
+const ON_LINUX = { skip: process.platform !== 'linux' };
+
+function idleChild(t: TestContext) {
   const child = spawn(process.execPath, ['-e', 'setTimeout(() => {}, 60_000)']);
   t.after(() => child.kill());
-  const record = new WatchThread().add(child, 500 * MIB, EndRank.Query);
+  return child;
+}
+
+test('a process is ended while the main thread is busy', ON_LINUX, async (t) => {
+  const child = idleChild(t);
+  const record = new WatchThread(silentLogger).add(child, 500 * MIB, EndRank.Query);
   record.bytesMax = MIB;
   const cell = new Int32Array(new SharedArrayBuffer(4));
   for (let waits = 0; waits < 3_000 && record.excess === undefined; waits++) Atomics.wait(cell, 0, 0, 10);
   assert.deepEqual(record.excess, { of: 'process', limitMegabytes: 1 });
   assert.deepEqual(await once(child, 'exit'), [null, 'SIGKILL']);
+});
+
+test('if the thread fails or cannot start, no process runs without a watch', ON_LINUX, async (t) => {
+  for (const program of ['data:text/javascript,throw 1', 'unknown:scheme']) {
+    const watch = new WatchThread(silentLogger, new URL(program));
+    for (let attempt = 0; attempt < 2; attempt++) {
+      const child = idleChild(t);
+      watch.add(child, 500 * MIB, EndRank.Query);
+      assert.deepEqual(await once(child, 'exit'), [null, 'SIGKILL']);
+    }
+  }
 });
