@@ -5,7 +5,7 @@ import { type Context, type Contexts, contextOf } from './contexts.ts';
 
 export const DEFAULT_BOOTSTRAP = 'localhost:9092';
 /** The Raft ports of the manual's examples, and the default one. */
-const USUAL_NODES = ['localhost:9093', 'localhost:5001'];
+const USUAL_NODES = ['localhost:9093', 'localhost:9193', 'localhost:9293', 'localhost:5001'];
 
 /** The cluster that commands connect to. */
 export interface ClusterChoice {
