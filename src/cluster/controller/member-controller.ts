@@ -77,6 +77,8 @@ export class MemberController {
         throw new ApiError(ErrorCode.REQUEST_TIMED_OUT, `The data folder of node ${nodeId} has changed again.`);
       }
       await this.#forgetLost();
+      // The group has added its former log since the wait. It removes that again, and nothing else would add the new one.
+      if (state.metadataMembers.lost.includes(nodeId)) throw notLeftYet();
       // Also if it is being removed: it cannot start without the metadata, and may have the only replica of a partition.
       await this.#addToMetadata(nodeId);
       // The event loop would end with its node, and keep the replicas that it has received until then.
@@ -325,9 +327,7 @@ export class MemberController {
     const deadlineMs = clock.monotonicMs() + LEAVE_TIMEOUT_MS;
     while (metadata.state.metadataMembers.lost.some((node) => isIn(partition, node))) {
       const leftMs = deadlineMs - clock.monotonicMs();
-      if (leftMs <= 0) {
-        throw new ApiError(ErrorCode.REQUEST_TIMED_OUT, 'The group of the metadata has not removed the lost node yet.');
-      }
+      if (leftMs <= 0) throw notLeftYet();
       await nextEvent(clock, leftMs, (done) => partition.onStateChange(done));
     }
   }
@@ -429,6 +429,11 @@ export class MemberController {
     logger.info({ featureLevel: level }, `feature level ${level} is used from now on`);
     await metadata.propose([{ kind: 'feature-level', level }]);
   }
+}
+
+/** The node then repeats its request. */
+function notLeftYet(): ApiError {
+  return new ApiError(ErrorCode.REQUEST_TIMED_OUT, 'The group of the metadata has not removed the lost node yet.');
 }
 
 function isSame(member: Member, request: Registration): boolean {
