@@ -20,10 +20,14 @@ const END_MS_MAX = 3_000;
 
 /**
  * Makes glibc reuse the arrays of columns. With the node's settings it returns each to the kernel, which must clear it
- * for the next use. Less memory allows fewer holes: 32 MiB with a heap of 512 MB, 4 MiB with half of it, and none below.
+ * for the next use. Less memory allows fewer holes: 32 MiB with a heap of 512 MB, and 4 MiB with half of it.
+ * Below that, all threads share one arena without huge pages. Queries and the table writer inherit the settings.
  */
 function allocatorSettings(heapMegabytes: number): NodeJS.ProcessEnv {
-  if (heapMegabytes < 256) return {};
+  if (heapMegabytes < 256) {
+    const tunables = [process.env['GLIBC_TUNABLES'], 'glibc.malloc.hugetlb=0'];
+    return { MALLOC_ARENA_MAX: '1', GLIBC_TUNABLES: tunables.filter(Boolean).join(':') };
+  }
   const bytes = Math.floor(heapMegabytes ** 3 / 4);
   return { MALLOC_MMAP_THRESHOLD_: `${bytes}`, MALLOC_TRIM_THRESHOLD_: `${2 * bytes}` };
 }

@@ -1,6 +1,6 @@
 export { duckBindings, type Vector } from './bindings.ts';
 export { missingDuckDb } from './installed.ts';
-export { EndRank, isBloated, type MemoryExcess, processBytesMax } from './memory-watch.ts';
+export { EndRank, isBloated, type MemoryExcess, processBytesMax, SMALL_HEAP } from './memory-watch.ts';
 export {
   assignString,
   chunkVector,

@@ -12,6 +12,9 @@ const FRAGMENTATION = 1.5;
 /** Allowance for the runtime and for records in transit to the engine. */
 const OVERHEAD_BYTES = 256 * MIB;
 
+/** Flags for an engine process in a small container: it keeps less garbage, and collects more often. */
+export const SMALL_HEAP = ['--max-semi-space-size=4', '--heap-growing-percent=50'];
+
 /** Total memory limit of an engine process. DuckDB's own limit excludes large strings, lists and aggregate states. */
 export function processBytesMax(engineBytes: number): number {
   return FRAGMENTATION * engineBytes + OVERHEAD_BYTES;

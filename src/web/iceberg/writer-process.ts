@@ -7,11 +7,10 @@ import { Channel, type ChannelMessage, sendToChild, workerFile } from '../../bas
 import { memoryPlan } from '../../config/index.ts';
 import { schemaMethods } from '../../schemas/index.ts';
 import type { WebHost } from '../api/index.ts';
-import { createMemoryWatch, EndRank, type MemoryExcess, processBytesMax } from '../duckdb/index.ts';
+import { createMemoryWatch, EndRank, type MemoryExcess, processBytesMax, SMALL_HEAP } from '../duckdb/index.ts';
 import { ENGINE_BYTES, type ToWriter, type WriterHost } from './writer-messages.ts';
 
 const HEAP = '--max-old-space-size=512';
-const SMALL_HEAP = ['--max-semi-space-size=4', '--heap-growing-percent=50'];
 /** The initial size spares the full collections of a heap that is still growing. */
 const FAST_HEAP = ['--initial-old-space-size=128'];
 /** Makes glibc reuse more of the large buffers than the settings of the web process do. */

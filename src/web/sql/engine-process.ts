@@ -13,6 +13,7 @@ import {
   isBloated,
   type MemoryExcess,
   processBytesMax,
+  SMALL_HEAP,
   type WatchRecord,
 } from '../duckdb/index.ts';
 import { scanSource } from '../scan/index.ts';
@@ -59,12 +60,14 @@ export class EngineProcess {
 
   static async start(services: WebServices, limits: EngineLimits): Promise<EngineProcess> {
     const folder = await ownFolder(services.node.facts.dataDir);
+    const { heapMegabytes } = memoryPlan(services.config);
     const child = fork(fileURLToPath(workerFile('web/sql/engine')), [], {
       serialization: 'advanced',
       stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
       execArgv: [
         '--disable-warning=ExperimentalWarning',
-        `--max-old-space-size=${memoryPlan(services.config).heapMegabytes}`,
+        `--max-old-space-size=${heapMegabytes}`,
+        ...(heapMegabytes < 256 ? SMALL_HEAP : []),
       ],
     });
     const engine = new EngineProcess(child, folder, services, processBytesMax(limits.memoryBytes));
