@@ -1,6 +1,8 @@
+import { CONSUMER_OFFSETS, SHARE_GROUP_STATE, TRANSACTION_STATE } from '../../src/metadata/index.ts';
 import { type Entry, type Index, MessageType } from '../../src/raft/index.ts';
 import type { RaftPartition, ReplicaManager } from '../../src/replication/index.ts';
 import { chargeOf } from '../../src/transport/index.ts';
+import type { Trace } from '../run/trace.ts';
 import { check } from '../run/violation.ts';
 import type { BrokerNode } from './broker-node.ts';
 
@@ -11,6 +13,7 @@ const SENT_PER_MISSED_MAX = 1.2;
 const SPARE_BYTES = 32 * 1024;
 /** Counting memory walks all entries. */
 const LOOKS_PER_COUNT = 5;
+const COORDINATED = [CONSUMER_OFFSETS, TRANSACTION_STATE, SHARE_GROUP_STATE];
 
 /** Bytes of the entries that have reached one process, and of those among them that its logs lacked and took. */
 interface Traffic {
@@ -22,29 +25,42 @@ interface Traffic {
 export class CostCheck {
   private readonly nodes: readonly BrokerNode[];
   private readonly tailBytes: number;
+  private readonly trace: Trace;
   private readonly traffic = new WeakMap<ReplicaManager, Traffic>();
   /** What a start has replayed is limited by the write-ahead log instead. */
   private readonly replayedTo = new WeakMap<RaftPartition, Index>();
+  /** Logs whose coordinator has run while the data disk hung. It does not wait for memory, as producers do. */
+  private readonly unpaced = new WeakSet<RaftPartition>();
   private looks = 0;
 
-  constructor(nodes: readonly BrokerNode[], tailBytes: number) {
+  constructor(nodes: readonly BrokerNode[], tailBytes: number, trace: Trace) {
     this.nodes = nodes;
+    this.trace = trace;
     this.tailBytes = tailBytes;
   }
 
   /** Throws InvariantViolation. */
   look(): void {
     const countsMemory = this.looks++ % LOOKS_PER_COUNT === 0;
-    for (const { id, replicas } of this.nodes) {
+    for (const { id, replicas, disk } of this.nodes) {
       if (replicas === undefined) continue;
       const traffic = this.traffic.get(replicas) ?? { sent: 0, missed: 0 };
       this.traffic.set(replicas, traffic);
-      let heldBytes = 0;
+      let [heldBytes, unpacedBytes] = [0, 0];
       for (const replica of replicas.all()) {
         if (!this.replayedTo.has(replica)) this.watch(replica, traffic, () => replicas.isAtReserve(id));
-        if (countsMemory) heldBytes += this.heldBytes(replica);
+        if (!countsMemory) continue;
+        if (disk.isDataHung && replica.isLeader && COORDINATED.includes(replica.topic)) this.unpaced.add(replica);
+        const bytes = this.heldBytes(replica);
+        heldBytes += bytes;
+        if (this.unpaced.has(replica)) unpacedBytes += bytes;
       }
-      check(heldBytes <= TAILS_MAX * this.tailBytes + SPARE_BYTES, 'memory stays within its limit', () => {
+      const bytesMax = TAILS_MAX * this.tailBytes + SPARE_BYTES;
+      const fits =
+        heldBytes <= bytesMax ||
+        (heldBytes - unpacedBytes <= bytesMax &&
+          this.trace.excuse('a coordinator writes beyond the memory limit while its data disk hangs'));
+      check(fits, 'memory stays within its limit', () => {
         return `n${id} holds ${heldBytes} bytes of committed entries, and memory.tail.bytes is ${this.tailBytes}`;
       });
       check(traffic.sent <= SENT_PER_MISSED_MAX * traffic.missed + SPARE_BYTES, 'missed entries are sent once', () => {
