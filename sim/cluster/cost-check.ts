@@ -29,7 +29,7 @@ export class CostCheck {
   private readonly traffic = new WeakMap<ReplicaManager, Traffic>();
   /** What a start has replayed is limited by the write-ahead log instead. */
   private readonly replayedTo = new WeakMap<RaftPartition, Index>();
-  /** Logs whose coordinator has run while the data disk hung. It does not wait for memory, as producers do. */
+  /** Logs whose coordinator has run while the data disk hung. Unlike producers, it does not wait for memory. */
   private readonly unpaced = new WeakSet<RaftPartition>();
   private looks = 0;
 
@@ -56,6 +56,9 @@ export class CostCheck {
         if (this.unpaced.has(replica)) unpacedBytes += bytes;
       }
       const bytesMax = TAILS_MAX * this.tailBytes + SPARE_BYTES;
+      // The excuse ends once the disk works and has caught up.
+      if (countsMemory && !disk.isDataHung && heldBytes <= bytesMax)
+        for (const replica of replicas.all()) this.unpaced.delete(replica);
       const fits =
         heldBytes <= bytesMax ||
         (heldBytes - unpacedBytes <= bytesMax &&
