@@ -4,6 +4,7 @@ export { unpacked } from './compressed-bodies.ts';
 export { csvCell } from './csv.ts';
 export { disconnectSignal, onClose } from './disconnect.ts';
 export { statusOf } from './errors.ts';
+export { FairLimiter, type UserName } from './fair-limiter.ts';
 export type { ClientConnection, ClientConnections, CommitTime, LagSample, ShareDeliveries } from './group-facts.ts';
 export type { HistoryMetric, MissingHistory, NodeHistory } from './history.ts';
 export {

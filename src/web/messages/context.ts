@@ -1,6 +1,5 @@
-import { Limiter } from '../../base/index.ts';
 import { RecordSides, type SchemaSource } from '../../decoding/index.ts';
-import type { WebHost } from '../api/index.ts';
+import { FairLimiter, type WebHost } from '../api/index.ts';
 
 /** Of searches at the same time; others wait. */
 const SEARCHES_MAX = 4;
@@ -10,9 +9,9 @@ export interface MessagesContext {
   readonly schemas: SchemaSource;
   readonly ownNode: WebHost['ownNode'];
   readonly sides: RecordSides;
-  readonly searches: Limiter;
+  readonly searches: FairLimiter;
 }
 
 export function createContext({ schemas, ownNode }: WebHost): MessagesContext {
-  return { schemas, ownNode, sides: new RecordSides(schemas), searches: new Limiter(SEARCHES_MAX) };
+  return { schemas, ownNode, sides: new RecordSides(schemas), searches: new FairLimiter(SEARCHES_MAX) };
 }

@@ -56,12 +56,13 @@ export class Scanner {
    * while events are not consumed. Throws KafkaError and HttpError; if a matcher throws, the message names the record.
    */
   async *scan(request: ScanRequest, signal: AbortSignal): AsyncGenerator<ScanEvent, void> {
-    const entering = this.#threads.enter();
+    const user = this.#services.user?.name;
+    const entering = this.#threads.enter(user);
     try {
       yield* whileWaiting(entering, signal);
       if (!signal.aborted) yield* this.#run(request, signal);
     } finally {
-      void entering.then(() => this.#threads.leave());
+      void entering.then(() => this.#threads.leave(user));
     }
   }
 
@@ -87,7 +88,7 @@ export class Scanner {
       for (const [partition, offset] of request.starts ?? []) run.raiseStart(partition, offset);
     };
     skip();
-    pool.add(run);
+    pool.add(run, this.#services.user?.name);
     try {
       while (!signal.aborted) {
         await run.news(EVENT_MS);

@@ -8,11 +8,12 @@ import { queryClause } from './record-query.ts';
 
 /** The offsets that Find need not scan: those outside the times, partitions and offsets of its query, and those that the store rules out. */
 export async function findSkips(
-  { kafka, host }: WebServices,
+  services: WebServices,
   task: FindTask & { readonly readUncommitted: boolean },
   ranges: readonly ScanRange[],
   signal: AbortSignal,
 ): Promise<readonly ScanRange[]> {
+  const { kafka, host } = services;
   const { filter, readUncommitted } = task;
   const { prefilter } = queryClause(filter).clause;
   const { min: timestampMs } = boundsOf(prefilter, 'timestamp');
@@ -22,6 +23,8 @@ export async function findSkips(
   const older = recent.map(({ partition, from }) => ({ partition, from: 0, to: from }));
   const possible = rangesWithin(prefilter, restOf(ranges, older));
   // The store has only committed records.
-  const ruledOut = readUncommitted ? [] : await host.shared.get(sharedLookUps).skipsFor(kafka, task, possible, signal);
+  const ruledOut = readUncommitted
+    ? []
+    : await host.shared.get(sharedLookUps).skipsFor(services, task, possible, signal);
   return [...restOf(ranges, possible), ...ruledOut];
 }

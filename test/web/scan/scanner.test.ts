@@ -111,6 +111,27 @@ describe('a scan', () => {
     assert.equal(events, 1);
   });
 
+  test('gets a thread while the scans of another user hang in all of them, and fill the queue', async () => {
+    const shared = new ScanThreads(web.services.schemas, { threads: 1, matchMsMax: 3_600_000 });
+    const request = { ...all, topic: 'orders', ranges: await resolveRange(web.services.kafka, 'orders', {}) };
+    const scannerOf = (name: string) =>
+      new Scanner({ ...web.services, user: { name, groups: [] } }, { threads: shared });
+    const matcher = { program: odd, parameter: { behaviour: 'hangs', at: 'v0-0' } };
+    const abort = new AbortController();
+    const hanging = Array.from({ length: 72 }, () => scannerOf('ada').scan({ ...request, matcher }, abort.signal));
+    try {
+      await Promise.all(hanging.map((events) => events.next()));
+      await assert.rejects(scannerOf('ada').scan(request, abort.signal).next(), /72 scans are running or waiting/);
+      let count = 0;
+      for await (const { hits } of scannerOf('bob').scan(request, abort.signal)) count += hits.length;
+      assert.equal(count, 2 * RECORDS);
+    } finally {
+      abort.abort();
+      await Promise.all(hanging.map((events) => events.return()));
+      await shared.close();
+    }
+  });
+
   test('pauses while nobody takes its hits', async () => {
     const careful = new Scanner(web.services, { waitingBytesMax: 100, threads });
     const ranges = await resolveRange(web.services.kafka, 'orders', {});

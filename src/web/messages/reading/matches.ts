@@ -75,7 +75,7 @@ export async function* scanMatches(
     program: 'query' in filter ? queryProgram() : workerFile('web/messages/filter'),
     parameter: filter,
   };
-  const turn = searches.enter();
+  const turn = searches.enter(services.user?.name);
   if (turn !== undefined) await turn;
   try {
     const task = { hitsMax, isNewestFirst: order === 'newest', readUncommitted };
@@ -86,7 +86,7 @@ export async function* scanMatches(
         signal,
       );
   } finally {
-    searches.leave();
+    searches.leave(services.user?.name);
   }
 }
 

@@ -1,7 +1,7 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import { HttpError, Limiter } from '../../../base/index.ts';
+import { HttpError } from '../../../base/index.ts';
 import { DELETE_FIELDS, EncodeError, Encoder, isDelete } from '../../../decoding/index.ts';
-import { disconnectSignal } from '../../api/index.ts';
+import { disconnectSignal, FairLimiter } from '../../api/index.ts';
 import { gapError, type ScanHit } from '../../scan/index.ts';
 import { type KeyResult, lookUpKey } from '../../search/index.ts';
 import type { MessagesContext } from '../context.ts';
@@ -36,9 +36,9 @@ const { gaps, warnings, hints } = pageSchema.properties;
 
 /** The current record of a key, and its history. */
 export function keyRoutes(app: FastifyInstance, context: MessagesContext): void {
-  const limiter = new Limiter(LOOK_UPS_MAX);
+  const limiter = new FairLimiter(LOOK_UPS_MAX);
   const lookUp = (request: Request, reply: FastifyReply, countMax: number): Promise<KeyResult> =>
-    limiter.run(() => find(context, request, disconnectSignal(reply), countMax));
+    limiter.run(request.services.user?.name, () => find(context, request, disconnectSignal(reply), countMax));
 
   app.get(
     '/_api/topics/:topic/key',

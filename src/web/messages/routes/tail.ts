@@ -2,7 +2,7 @@ import { Readable } from 'node:stream';
 import type { FastifyInstance } from 'fastify';
 import { HttpError } from '../../../base/index.ts';
 import { KafkaClient } from '../../../client/index.ts';
-import { disconnectSignal, onClose, Slots } from '../../api/index.ts';
+import { disconnectSignal, FairLimiter, onClose } from '../../api/index.ts';
 import type { MessagesContext } from '../context.ts';
 import { formatCursor } from '../reading/cursor.ts';
 import { localMatcher, readFilter } from '../reading/matches.ts';
@@ -15,10 +15,7 @@ const TAILS_MAX = 50;
 
 /** New records as they arrive. */
 export function tailRoutes(app: FastifyInstance, context: MessagesContext): void {
-  const tails = new Slots(
-    TAILS_MAX,
-    () => new HttpError(429, `the limit of ${TAILS_MAX} tails is reached: try again later`),
-  );
+  const tails = new FairLimiter(TAILS_MAX);
   app.get<{ Params: { topic: string }; Querystring: RecordQuery & { rate: number } }>(
     '/_api/topics/:topic/tail',
     {
@@ -42,7 +39,10 @@ export function tailRoutes(app: FastifyInstance, context: MessagesContext): void
       },
     },
     async ({ params: { topic }, query, services, headers }, reply) => {
-      onClose(reply, tails.take());
+      const user = services.user?.name;
+      if (!tails.hasRoom(user)) throw new HttpError(429, `the limit of ${TAILS_MAX} tails is reached: try again later`);
+      void tails.enter(user);
+      onClose(reply, () => tails.leave(user));
       const signal = disconnectSignal(reply);
       const { kafka } = services;
       const last = headers['last-event-id'];

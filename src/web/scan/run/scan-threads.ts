@@ -1,5 +1,6 @@
-import { HttpError, Limiter } from '../../../base/index.ts';
+import { HttpError } from '../../../base/index.ts';
 import type { SchemaSource } from '../../../schemas/index.ts';
+import { FairLimiter, type UserName } from '../../api/index.ts';
 import { WorkerPool } from './worker-pool.ts';
 
 /** Maximum number of concurrent scans. Others wait in a queue. */
@@ -11,8 +12,7 @@ const MATCH_MS_MAX = 10_000;
 /** The worker threads that all scanners of a web process share, and the limit on concurrent scans. */
 export class ScanThreads {
   readonly pool: WorkerPool;
-  readonly #limiter = new Limiter(RUNNING_MAX);
-  #scans = 0;
+  readonly #limiter = new FairLimiter(RUNNING_MAX);
   #lastTaskId = 0;
 
   /** `threads` defaults to the number of cores minus one, at most 6. */
@@ -28,12 +28,11 @@ export class ScanThreads {
   }
 
   /** Resolves when a scan may begin; `leave` must follow. Throws HttpError if too many wait. */
-  enter(): Promise<void> {
-    if (this.#scans >= RUNNING_MAX + WAITING_MAX) {
-      throw new HttpError(429, `${this.#scans} scans are running or waiting: try again when some have ended`);
+  enter(user: UserName): Promise<void> {
+    if (this.#limiter.isFull(user, RUNNING_MAX + WAITING_MAX)) {
+      throw new HttpError(429, `${this.#limiter.count} scans are running or waiting: try again when some have ended`);
     }
-    this.#scans++;
-    return this.#limiter.enter() ?? Promise.resolve();
+    return this.#limiter.enter(user) ?? Promise.resolve();
   }
 
   /** Allocates the id of a scan, under which workers keep its matcher. */
@@ -41,8 +40,7 @@ export class ScanThreads {
     return ++this.#lastTaskId;
   }
 
-  leave(): void {
-    this.#scans--;
-    this.#limiter.leave();
+  leave(user: UserName): void {
+    this.#limiter.leave(user);
   }
 }

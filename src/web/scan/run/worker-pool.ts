@@ -1,5 +1,6 @@
 import { availableParallelism } from 'node:os';
 import type { SchemaSource } from '../../../schemas/index.ts';
+import type { UserName } from '../../api/index.ts';
 import type { SliceOrder, SliceResult } from '../work/messages.ts';
 import { ScanWorker } from './scan-worker.ts';
 
@@ -22,7 +23,10 @@ export interface SliceGiver {
   fail(error: Error): void;
 }
 
-/** Worker threads that several scans share round-robin. */
+/**
+ * Worker threads that users share round-robin, as do the scans of one user. A slice of a slow filter can take minutes,
+ * so one more thread starts for a user who would otherwise have none.
+ */
 export class WorkerPool {
   readonly #schemas: SchemaSource;
   readonly #matchMsMax: number;
@@ -30,8 +34,10 @@ export class WorkerPool {
   readonly #workers = new Set<ScanWorker>();
   /** The workers whose summaries are part of a scan's result, including those that have ended. */
   readonly #summarizers = new WeakMap<SliceGiver, Set<ScanWorker>>();
-  /** In round-robin order. */
-  #scans: SliceGiver[] = [];
+  /** Users and their scans, both in round-robin order. */
+  readonly #scans = new Map<UserName, Set<SliceGiver>>();
+  /** The user for whom each worker has run its latest slice. */
+  readonly #users = new WeakMap<ScanWorker, UserName>();
   #timer: NodeJS.Timeout | undefined;
   #lastUsedMs = 0;
   #isClosed = false;
@@ -43,8 +49,8 @@ export class WorkerPool {
     this.#sizeMax = threads ?? usefulThreads();
   }
 
-  add(scan: SliceGiver): void {
-    this.#scans.push(scan);
+  add(scan: SliceGiver, user: UserName): void {
+    this.#scans.getOrInsertComputed(user, () => new Set()).add(scan);
     this.wake();
   }
 
@@ -55,8 +61,10 @@ export class WorkerPool {
 
   /** Ends the work for a scan, and returns the last summaries of its matchers. Rejects if one is lost. */
   async remove(scan: SliceGiver, wantsSummaries: boolean): Promise<unknown[]> {
-    if (!this.#scans.includes(scan)) return [];
-    this.#scans = this.#scans.filter((each) => each !== scan);
+    const [user, own] = this.#scans.entries().find(([, scans]) => scans.has(scan)) ?? [];
+    if (own === undefined) return [];
+    own.delete(scan);
+    if (own.size === 0) this.#scans.delete(user);
     for (const worker of this.#workers) worker.cancel(scan.taskId);
     const needed = (wantsSummaries && this.#summarizers.get(scan)) || new Set<ScanWorker>();
     for (const worker of this.#workers) if (!needed.has(worker)) worker.finish(scan.taskId).catch(() => {});
@@ -65,40 +73,49 @@ export class WorkerPool {
   }
 
   wake(): void {
-    for (;;) {
-      const idle = [...this.#workers].find((worker) => !worker.isBusy);
-      if (this.#isClosed || (idle === undefined && this.#workers.size >= this.#sizeMax)) return;
-      if (!this.#giveSlice(idle)) return;
-    }
+    while (!this.#isClosed && this.#giveSlice());
   }
 
   async close(): Promise<void> {
     this.#isClosed = true;
     clearInterval(this.#timer);
-    for (const scan of this.#scans) scan.fail(new Error('the server stops'));
+    for (const scans of this.#scans.values()) for (const scan of scans) scan.fail(new Error('the server stops'));
     await Promise.all([...this.#workers].map((worker) => worker.terminate()));
   }
 
-  /** False if no scan has work. */
-  #giveSlice(idle: ScanWorker | undefined): boolean {
-    for (const scan of this.#scans) {
-      const slice = scan.nextSlice();
-      if (slice === undefined) continue;
-      this.#scans = [...this.#scans.filter((each) => each !== scan), scan];
-      const worker = idle ?? this.#start();
-      worker
-        .run(slice.order)
-        .then(
-          (result) => {
-            if (result.hasSummary) this.#summarizers.set(scan, (this.#summarizers.get(scan) ?? new Set()).add(worker));
-            slice.settle(result, worker);
-          },
-          (error: Error) => scan.fail(error),
-        )
-        .finally(() => this.wake());
-      return true;
+  /** False if no scan has work, or no thread is free for it. */
+  #giveSlice(): boolean {
+    const busy = [...this.#workers].filter(({ isBusy }) => isBusy).map((worker) => this.#users.get(worker));
+    for (const [user, scans] of this.#scans) {
+      if (busy.length >= this.#sizeMax + (busy.includes(user) ? 0 : 1)) continue;
+      for (const scan of scans) {
+        const slice = scan.nextSlice();
+        if (slice === undefined) continue;
+        scans.delete(scan);
+        this.#scans.delete(user);
+        this.#scans.set(user, scans.add(scan));
+        this.#run(scan, slice, user);
+        return true;
+      }
     }
     return false;
+  }
+
+  #run(scan: SliceGiver, slice: NonNullable<ReturnType<SliceGiver['nextSlice']>>, user: UserName): void {
+    const idle = [...this.#workers].filter(({ isBusy }) => !isBusy);
+    // A slow slice in another user's thread would hold back the summary of that user's scan.
+    const worker = idle.find((each) => this.#users.get(each) === user) ?? idle[0] ?? this.#start();
+    this.#users.set(worker, user);
+    worker
+      .run(slice.order)
+      .then(
+        (result) => {
+          if (result.hasSummary) this.#summarizers.set(scan, (this.#summarizers.get(scan) ?? new Set()).add(worker));
+          slice.settle(result, worker);
+        },
+        (error: Error) => scan.fail(error),
+      )
+      .finally(() => this.wake());
   }
 
   #start(): ScanWorker {
@@ -115,7 +132,7 @@ export class WorkerPool {
     const nowMs = performance.now();
     for (const worker of this.#workers) worker.check(nowMs);
     this.#lastUsedMs ||= nowMs;
-    if (this.#scans.length > 0) this.#lastUsedMs = nowMs;
+    if (this.#scans.size > 0) this.#lastUsedMs = nowMs;
     else if (nowMs - this.#lastUsedMs > IDLE_MS) {
       clearInterval(this.#timer);
       this.#timer = undefined;

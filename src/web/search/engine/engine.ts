@@ -1,7 +1,6 @@
-import { Limiter } from '../../../base/index.ts';
 import { memoryPlan } from '../../../config/index.ts';
 import { toJson } from '../../../decoding/index.ts';
-import type { WebServices } from '../../api/index.ts';
+import { FairLimiter, type WebServices } from '../../api/index.ts';
 import { scanHints } from '../../scan/index.ts';
 import { warningsOf } from '../advice/query-warnings.ts';
 import { assertReadable } from '../query/compile.ts';
@@ -35,14 +34,14 @@ export class SearchEngine {
   readonly index: SearchIndex | undefined;
   startedCount = 0;
   readonly #sampled = new SampledHints(this);
-  readonly #turns = new Limiter(RUNNING_MAX);
-  readonly #largeTurns: Limiter;
+  readonly #turns = new FairLimiter(RUNNING_MAX);
+  readonly #largeTurns: FairLimiter;
   #count = 0;
 
   /** `scale`: that of the memory plan. */
   constructor(index: SearchIndex | undefined, scale = 1) {
     this.index = index;
-    this.#largeTurns = new Limiter(Math.max(1, Math.floor(LARGE_RUNNING_MAX * scale)));
+    this.#largeTurns = new FairLimiter(Math.max(1, Math.floor(LARGE_RUNNING_MAX * scale)));
   }
 
   get runningCount(): number {
@@ -151,7 +150,9 @@ export class SearchEngine {
   }
 
   async run({ running, advise }: Search, signal: AbortSignal): Promise<void> {
-    if (this.#count >= RUNNING_MAX + WAITING_MAX)
+    const { user } = running;
+    const large = running.request.from + running.request.size > MANY_HITS ? this.#largeTurns : undefined;
+    if (this.#count >= RUNNING_MAX + WAITING_MAX && (large ?? this.#turns).isFull(user, 0))
       throw new SearchError(
         `${WAITING_MAX} searches are waiting: try again in a moment`,
         'es_rejected_execution_exception',
@@ -159,15 +160,14 @@ export class SearchEngine {
       );
     this.#count++;
     this.startedCount++;
-    const large = running.request.from + running.request.size > MANY_HITS ? this.#largeTurns : undefined;
-    const turn = large?.enter()?.then(() => this.#turns.enter()) ?? this.#turns.enter();
+    const turn = large?.enter(user)?.then(() => this.#turns.enter(user)) ?? this.#turns.enter(user);
     try {
       await running.run(signal, turn);
     } finally {
       this.#count--;
       void Promise.resolve(turn).then(() => {
-        this.#turns.leave();
-        large?.leave();
+        this.#turns.leave(user);
+        large?.leave(user);
       });
     }
     if (!signal.aborted) await advise?.(signal);

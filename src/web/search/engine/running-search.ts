@@ -4,7 +4,7 @@ import { type KafkaClient, KafkaError, partitionKey } from '../../../client/inde
 import { memoryPlan } from '../../../config/index.ts';
 import { unresolvedWarning } from '../../../decoding/index.ts';
 import type { MetadataResponseTopic } from '../../../protocol/generated/metadata.ts';
-import type { WebServices } from '../../api/index.ts';
+import type { UserName, WebServices } from '../../api/index.ts';
 import {
   type Gap,
   gapError,
@@ -144,6 +144,10 @@ export class RunningSearch {
     this.partitions = [...options.partitionCounts.values()].reduce((sum, count) => sum + count, 0);
   }
 
+  get user(): UserName {
+    return this.#services.user?.name;
+  }
+
   get failures(): readonly Failure[] {
     return [...this.#failures.values()].sort((a, b) => a.partition - b.partition);
   }
@@ -244,7 +248,7 @@ export class RunningSearch {
     this.#requests.set(own.analyzer, request);
     const ranges =
       this.#ranges?.get(topic) ?? rangesAt(this.pit, topic, await this.#readableRanges(topic, request, stored));
-    const query = { task: own, stored, address: this.#services.node.facts.kafka };
+    const query = { task: own, stored, address: this.#services.node.facts.kafka, user: this.user };
     for (const window of offsetWindows(request, ranges)) {
       await this.#searchRanges(query, request, window, signal);
       const { indexed = [], scanned = [] } = this.#states.get(topic) ?? {};
@@ -349,7 +353,9 @@ export class RunningSearch {
     const ranges = await resolveRange(kafka, topic, { ...this.#gapOptions(topic), passesOpen: true });
     const source = { ...(await topicSource(this.#services, topicId)), held: heldIn(ranges) };
     const tableBytes = KEY_TABLE_BYTES * memoryPlan(config).scale ** 2;
-    return host.shared.get(sharedLookUps).read('current', { topic, topicId, source, ranges, tableBytes }, signal);
+    return host.shared
+      .get(sharedLookUps)
+      .read('current', { topic, topicId, source, ranges, tableBytes, user: this.user }, signal);
   }
 
   #gapOptions(topic: string): RangeOptions {

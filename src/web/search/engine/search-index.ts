@@ -1,4 +1,5 @@
 import type { ClusterAddress } from '../../../client/index.ts';
+import type { UserName } from '../../api/index.ts';
 import type { ScanRange } from '../../scan/index.ts';
 import type { StoredPartition } from '../../store/index.ts';
 import type { SearchResult, StatisticsResult } from '../index/messages.ts';
@@ -9,6 +10,7 @@ export interface IndexQuery {
   readonly task: SearchTask;
   readonly stored: readonly StoredPartition[];
   readonly address: ClusterAddress;
+  readonly user?: UserName;
 }
 
 /** A question gets undefined if there is no index of the topic here. */

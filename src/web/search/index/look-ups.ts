@@ -1,7 +1,8 @@
+import { once } from 'node:events';
 import { availableParallelism } from 'node:os';
-import { existingTopics, type KafkaClient, mayRead } from '../../../client/index.ts';
+import { existingTopics, mayRead } from '../../../client/index.ts';
 import { memoryPlan } from '../../../config/index.ts';
-import type { WebHost } from '../../api/index.ts';
+import { FairLimiter, type UserName, type WebHost, type WebServices } from '../../api/index.ts';
 import type { ScanRange } from '../../scan/index.ts';
 import { type Store, type StoredPartition, type StoreThread, sharedStore } from '../../store/index.ts';
 import type { IndexQuery, SearchIndex } from '../engine/search-index.ts';
@@ -15,13 +16,14 @@ const CACHE_BYTES = 192 * 2 ** 20;
 const NICENESS = 5;
 
 type Question<Name extends keyof LookUpMethods> = Omit<Parameters<LookUpMethods[Name]>[0], 'partitions' | 'stop'> &
-  Pick<LookUp, 'topic'>;
+  Pick<LookUp, 'topic'> & { readonly user?: UserName };
 type Answer<Name extends keyof LookUpMethods> = Awaited<ReturnType<LookUpMethods[Name]>>;
 
 /** Its thread starts with its first question. */
 interface Lane {
   thread?: StoreThread<LookUpMethods> | undefined;
-  questions: number;
+  /** The user of each open question. */
+  readonly askers: UserName[];
 }
 
 /** Runs the threads that answer searches from the store. */
@@ -30,34 +32,43 @@ export class LookUps implements SearchIndex {
   readonly #store: Store;
   readonly #lanes: readonly Lane[];
   /** Keys have a thread of their own, so that no search delays them. */
-  readonly #forKeys: Lane = { questions: 0 };
+  readonly #forKeys: Lane = { askers: [] };
+  /** For a user who finds all other threads busy with the questions of others. */
+  readonly #spare: Lane = { askers: [] };
+  /** The thread computes one such result at a time. */
+  readonly #currentTurns = new FairLimiter(1);
 
   constructor(host: WebHost, store: Store) {
     this.#host = host;
     this.#store = store;
     const length = Math.min(THREADS_MAX, availableParallelism(), memoryPlan(host.config).threadsMax);
-    this.#lanes = Array.from({ length }, () => ({ questions: 0 }));
+    this.#lanes = Array.from({ length }, () => ({ askers: [] }));
   }
 
   get idleThreads(): number {
-    return this.#lanes.filter(({ questions }) => questions === 0).length;
+    return this.#lanes.filter(({ askers }) => askers.length === 0).length;
   }
 
   partitionsOf(topic: string, topicId?: string): Promise<readonly StoredPartition[]> {
     return this.#store.partitionsOf(topic, topicId).catch((error: unknown) => this.#noAnswer(topic, error) ?? []);
   }
 
-  lookUp({ task, stored, address }: IndexQuery, ranges: readonly ScanRange[], signal: AbortSignal) {
-    return this.#ask('search', { topic: task.topic, analyzer: task.analyzer, ranges, task, address }, stored, signal);
+  lookUp({ task, stored, address, user }: IndexQuery, ranges: readonly ScanRange[], signal: AbortSignal) {
+    return this.#ask(
+      'search',
+      { topic: task.topic, analyzer: task.analyzer, ranges, task, address, user },
+      stored,
+      signal,
+    );
   }
 
-  count({ task, stored }: IndexQuery, ranges: readonly ScanRange[], signal: AbortSignal) {
-    return this.#ask('count', { topic: task.topic, analyzer: task.analyzer, ranges, task }, stored, signal);
+  count({ task, stored, user }: IndexQuery, ranges: readonly ScanRange[], signal: AbortSignal) {
+    return this.#ask('count', { topic: task.topic, analyzer: task.analyzer, ranges, task, user }, stored, signal);
   }
 
   /** Offsets without a match, which a scan for the query's first hits can skip. */
   async skipsFor(
-    kafka: KafkaClient,
+    { kafka, user }: WebServices,
     task: FindTask,
     ranges: readonly ScanRange[],
     signal: AbortSignal,
@@ -67,7 +78,7 @@ export class LookUps implements SearchIndex {
     const [description] = await existingTopics(kafka, [topic], true);
     if (!mayRead(description!)) return [];
     const stored = await this.partitionsOf(topic, description!.topicId);
-    return (await this.#ask('find', { ...task, topic, analyzer, ranges }, stored, signal)) ?? [];
+    return (await this.#ask('find', { ...task, topic, analyzer, ranges, user: user?.name }, stored, signal)) ?? [];
   }
 
   /** For the methods that also read the log, and so work for any topic. The caller checks that its user may read it. */
@@ -77,9 +88,13 @@ export class LookUps implements SearchIndex {
     signal: AbortSignal,
   ): Promise<Answer<Name>> {
     const partitions = await this.#store.partitionsOf(question.topic, question.topicId);
-    signal.throwIfAborted();
-    // The thread may be slow to notice the end of a request that waits for its turn.
-    return this.#call(name, question, partitions, signal, signal);
+    const call = async (): Promise<Answer<Name>> => {
+      signal.throwIfAborted();
+      return this.#call(name, question, partitions, signal, signal);
+    };
+    if (name !== 'current') return call();
+    // A request that ends does not wait for its turn.
+    return Promise.race([this.#currentTurns.run(question.user, call), once(signal, 'abort').then(call)]);
   }
 
   async #ask<Name extends keyof LookUpMethods>(
@@ -107,12 +122,12 @@ export class LookUps implements SearchIndex {
     const end = (): void => void Atomics.store(stop, 0, 1);
     if (signal.aborted) end();
     signal.addEventListener('abort', end, { once: true });
-    const lane = this.#laneFor(name);
-    lane.questions++;
+    const lane = this.#laneFor(name, question.user);
+    lane.askers.push(question.user);
     try {
       return await this.#threadOf(lane).channel.call(name, { ...question, partitions, stop } as never, rejectsAt);
     } finally {
-      lane.questions--;
+      lane.askers.splice(lane.askers.indexOf(question.user), 1);
       // After an error in one partition, the thread may still be reading others.
       end();
       signal.removeEventListener('abort', end);
@@ -120,16 +135,18 @@ export class LookUps implements SearchIndex {
   }
 
   /** The first threads are preferred, since they have compiled code and columns at hand. */
-  #laneFor(name: keyof LookUpMethods): Lane {
+  #laneFor(name: keyof LookUpMethods, user: UserName): Lane {
     if (name === 'key') return this.#forKeys;
     // These keep large results between questions, which should exist only once.
     if (name === 'current' || name === 'nearest') return this.#lanes[0]!;
-    return this.#lanes.reduce((best, lane) => (lane.questions < best.questions ? lane : best));
+    const best = this.#lanes.reduce((best, lane) => (lane.askers.length < best.askers.length ? lane : best));
+    const isShutOut = best.askers.length > 0 && !this.#lanes.some(({ askers }) => askers.includes(user));
+    return isShutOut && this.#spare.askers.length < best.askers.length ? this.#spare : best;
   }
 
   #threadOf(lane: Lane): StoreThread<LookUpMethods> {
     if (lane.thread !== undefined) return lane.thread;
-    const share = memoryPlan(this.#host.config).scale ** 2 / (lane === this.#forKeys ? 4 : 1);
+    const share = memoryPlan(this.#host.config).scale ** 2 / (this.#lanes.includes(lane) ? 1 : 4);
     const niceness = this.#lanes.indexOf(lane) > 0 ? NICENESS : 0;
     const setup: LookUpSetup = { cacheBytes: Math.floor(CACHE_BYTES * share), niceness };
     lane.thread = this.#store.startThread('web/search/index/look-up', setup, () => {
@@ -139,7 +156,7 @@ export class LookUps implements SearchIndex {
   }
 
   async close(): Promise<void> {
-    await Promise.all([...this.#lanes, this.#forKeys].map(({ thread }) => thread?.worker.terminate()));
+    await Promise.all([...this.#lanes, this.#forKeys, this.#spare].map(({ thread }) => thread?.worker.terminate()));
   }
 }
 

@@ -135,9 +135,10 @@ export class NearestSearch {
       cacheBytes: CACHE_BYTES * memoryPlan(config).scale,
       ...{ ranges, vector, metric, folder, isInField, count: knn.count },
     };
-    const found = await store.inTurn(async () => {
+    const user = services.user?.name;
+    const found = await store.inTurn(user, async () => {
       const allowed = isFiltered ? sortedOffsets(await this.search(topic, filtering, true)) : undefined;
-      return host.shared.get(sharedLookUps).read('nearest', { ...task, allowed }, signal);
+      return host.shared.get(sharedLookUps).read('nearest', { ...task, allowed, user }, signal);
     });
     if (folder === undefined && found.vectorCount === 0 && found.failure !== null)
       throw new SearchError(

@@ -1,9 +1,8 @@
 import { join } from 'node:path';
 import type { Worker } from 'node:worker_threads';
 import type { VectorTrouble } from '../../../api/index.ts';
-import { Limiter } from '../../../base/index.ts';
 import type { SchemaMethods } from '../../../schemas/index.ts';
-import { type VectorTopic, vectorsFolder, type WebHost } from '../../api/index.ts';
+import { FairLimiter, type UserName, type VectorTopic, vectorsFolder, type WebHost } from '../../api/index.ts';
 import { namesIn, sharedStore } from '../../store/index.ts';
 import { SearchError } from '../request/search-error.ts';
 import { serviceAddress } from './embedding-service.ts';
@@ -24,8 +23,7 @@ export const NEEDS_FOLDER = 'vectors of texts need a server with a data folder';
 
 /** The vectors of this node. Runs the thread that keeps them, and tells the server about their troubles. */
 export class VectorStore {
-  readonly #searches = new Limiter(SEARCHES_MAX);
-  #searchCount = 0;
+  readonly #searches = new FairLimiter(SEARCHES_MAX);
   readonly #host: WebHost;
   readonly #root: string | undefined;
   /** By folder. `completeMs`: when the vectors last kept up with the records. */
@@ -61,14 +59,10 @@ export class VectorStore {
   }
 
   /** Runs a search in its turn, which limits the memory of filters. Throws SearchError if too many wait. */
-  async inTurn<Result>(search: () => Promise<Result>): Promise<Result> {
-    try {
-      if (++this.#searchCount <= WAITING_MAX) return await this.#searches.run(search);
-      const message = `${WAITING_MAX} searches for vectors are running: try again in a moment`;
-      throw new SearchError(message, 'es_rejected_execution_exception', 429);
-    } finally {
-      this.#searchCount--;
-    }
+  async inTurn<Result>(user: UserName, search: () => Promise<Result>): Promise<Result> {
+    if (!this.#searches.isFull(user, WAITING_MAX)) return this.#searches.run(user, search);
+    const message = `${WAITING_MAX} searches for vectors are running: try again in a moment`;
+    throw new SearchError(message, 'es_rejected_execution_exception', 429);
   }
 
   async close(): Promise<void> {
