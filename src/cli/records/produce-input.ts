@@ -1,4 +1,5 @@
-import { createReadStream, fstatSync, readFileSync, statSync } from 'node:fs';
+import { createReadStream, fstatSync, openSync, readFileSync, statSync } from 'node:fs';
+import { Socket } from 'node:net';
 import type { Readable } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type InputOptions, type InputRecord, readRecords } from './record-input.ts';
@@ -10,13 +11,16 @@ const PAUSE_MS = 250;
 
 /** Where `produce` reads: a file can be read again, a pipe cannot. */
 export interface ProduceInput {
-  readonly open: () => AsyncIterable<Buffer>;
+  readonly open: () => Readable;
   readonly kind: 'file' | 'pipe' | 'terminal';
 }
 
 export function openInput(path: string | undefined, standardInput: Readable): ProduceInput {
   if (path !== undefined) {
-    return { open: () => createReadStream(path), kind: statSync(path).isFile() ? 'file' : 'pipe' };
+    const status = statSync(path);
+    // A file stream cannot be ended while it waits for a pipe.
+    if (status.isFIFO()) return { open: () => new Socket({ fd: openSync(path, 'r'), writable: false }), kind: 'pipe' };
+    return { open: () => createReadStream(path), kind: status.isFile() ? 'file' : 'pipe' };
   }
   if (standardInput === process.stdin) {
     if (process.stdin.isTTY === true) return { open: () => process.stdin, kind: 'terminal' };

@@ -25,6 +25,7 @@ export interface Destination {
   readonly partitions: number;
   /** The topic's max.message.bytes, if it is known. */
   readonly batchBytesMax: number | undefined;
+  readonly needsKey?: boolean | undefined;
 }
 
 /** The queued records of one partition; `sending` is the batch in flight. */
@@ -50,14 +51,17 @@ export class RecordSender {
   /** Round-robin counter for records without a key. Starts at 0, so that scripts get repeatable results. */
   #nextPartition = 0;
   #linger: NodeJS.Timeout | undefined;
-  #failure: { readonly error: unknown } | undefined;
+  readonly #failure: AbortController;
 
+  /** `failure` is aborted with the error of the first batch that cannot be sent. */
   constructor(
     sendBatch: SendBatch,
     destination: Destination,
     compression: Compression,
     onSent: (records: number) => void,
+    failure = new AbortController(),
   ) {
+    this.#failure = failure;
     this.#sendBatch = sendBatch;
     this.#compression = compression;
     this.#destination = destination;
@@ -67,7 +71,7 @@ export class RecordSender {
 
   /** Queues a record, and waits while too much is in flight. Throws if an earlier record could not be sent. */
   async add(record: RecordContent): Promise<void> {
-    this.#throwFailure();
+    this.#failure.signal.throwIfAborted();
     const queue = this.#queue(record.partition ?? this.#partitionFor(record.key));
     const bytes = recordBytes(record);
     const timestamp = record.timestamp ?? BigInt(Date.now());
@@ -90,7 +94,7 @@ export class RecordSender {
   async flush(): Promise<void> {
     await this.#sendAll();
     await Promise.all([...this.#queues.values()].map((queue) => queue.sending));
-    this.#throwFailure();
+    this.#failure.signal.throwIfAborted();
   }
 
   async #sendAll(): Promise<void> {
@@ -106,22 +110,16 @@ export class RecordSender {
     if (messages.length === 0) return;
     queue.messages = [];
     queue.bytes = 0;
-    if (this.#failure !== undefined) return;
+    if (this.#failure.signal.aborted) return;
     queue.sending = this.#deliver(queue.partition, messages)
       .then(
         () => this.#onSent(messages.length),
-        (error: unknown) => {
-          this.#failure ??= { error };
-        },
+        (error: unknown) => this.#failure.abort(error),
       )
       .finally(() => {
         this.#bufferedBytes -= bytes;
         queue.sending = undefined;
       });
-  }
-
-  #throwFailure(): void {
-    if (this.#failure !== undefined) throw this.#failure.error;
   }
 
   #partitionFor(key: Buffer | null): number {
