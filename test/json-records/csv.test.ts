@@ -8,7 +8,12 @@ async function read(text: string, options: CsvOptions = {}) {
   const records = [];
   for await (const some of file.records()) records.push(...some);
   assert.equal(records.length, file.count);
-  return { records, values: records.map(({ value }) => String(value)), warnings: file.warnings.join(' ') };
+  return {
+    records,
+    values: records.map(({ value }) => String(value)),
+    warnings: file.warnings.join(' '),
+    notes: file.notes,
+  };
 }
 
 const CLEAN = ['{"id":1,"name":"Ann","paid":true}', '{"id":2,"name":"B, \\"b\\";\\nc","paid":null}'];
@@ -78,6 +83,75 @@ test('a file that is wrong or ambiguous is refused with its line', async () => {
     await assert.rejects(read(text, options), message, text);
 });
 
+test('tab-separated text has no quoting unless all its quotes enclose cells', async () => {
+  const sheet = (first: string, last: string) => `id\treview\tstars\n1\t${first}\t1\n2\tfine\t4\n3\t${last}\t5\n`;
+  const reviews = async (text: string, options?: CsvOptions) =>
+    (await read(text, options)).values.map((value) => JSON.parse(value).review);
+  for (const [first, last] of [
+    ['"Never again', 'the 15" model'],
+    ['"Never again', 'good'],
+    ['"Top" she said', '"good"'],
+    ['"good"', '15"'],
+  ] as const)
+    assert.deepEqual(await reviews(sheet(first, last)), [first, 'fine', last]);
+  assert.match((await read(sheet('"Never', 'good'))).warnings, /quotes are stored as text, because those in line 2/);
+  assert.deepEqual(await reviews(sheet('"a\nb"', '"15"""')), ['a\nb', 'fine', '15"']);
+  assert.match((await read(sheet('"a"', 'b'))).warnings, /Quotes around cells are removed/);
+  const ambiguous = sheet('"Never again', 'size 15"');
+  await assert.rejects(read(ambiguous), /the quote in line 2 may be text.*the option quotes/);
+  assert.equal((await reviews(ambiguous, { quotes: 'text' })).length, 3);
+  assert.equal((await reviews(ambiguous, { quotes: 'enclose' })).length, 1);
+  await assert.rejects(read('"a,b\n1,2\n'), /line 1: a quote is not closed/);
+});
+
+test('a first row that looks like the others is no heading', async () => {
+  for (const [first, second] of [
+    ['U-17', 'U-204'],
+    ['mira@example.com', 'ole@example.org'],
+    ['2026-03-10 08:00', '2026-03-11 09:30'],
+    ['true', 'FALSE'],
+    ['10.0.0.1', '10.0.0.17'],
+    ['paid', 'paid'],
+    ['1999', '2004'],
+    ['5d41402abc4b2a76', 'b9719d911017c592'],
+  ])
+    await assert.rejects(read(`Mira,${first}\nOle,${second}\n`), /line 1 seems to be no heading/, first);
+  for (const text of ['col1,col2\nval1,val2\n', 'city,2025,2026-01\nBonn,5,7\n', 'a,b\na,b\nc,d\n'])
+    assert.match((await read(text)).notes[0]!, /^Line 1 is the heading/);
+});
+
+test('a file without a heading keeps its first row', async () => {
+  const text = 'U-17,5\nU-17,5\nU-18,\n';
+  const numbered = await read(text, { heading: 0, key: 'column1' });
+  assert.deepEqual(numbered.values.slice(1), ['{"column1":"U-17","column2":5}', '{"column1":"U-18","column2":null}']);
+  assert.equal(numbered.notes[0], 'The file has no heading. Columns: column1, column2.');
+  assert.equal((await read(text, { columns: ['id', 'n'] })).values[0], '{"id":"U-17","n":5}');
+  assert.deepEqual((await read('a,b\n1,2\n', { heading: 1, columns: ['x', 'y'] })).values, ['{"x":1,"y":2}']);
+  await assert.rejects(read(text, { columns: ['id'] }), /line 1 has 2 cells, but the option columns has 1/);
+});
+
+test('addresses and telephone numbers stay text, and the notes name each converted column', async () => {
+  const text =
+    'ip;phone;people;load;up\n192.168.178.101;612 345 678;1.234.567;1.234.567,5;true\n192.168.178.102;112;5;2 000;false\n';
+  const { values, notes, warnings } = await read(text, { decimal: ',', number: ['people'] });
+  assert.equal(values[0], '{"ip":"192.168.178.101","phone":"612 345 678","people":1234567,"load":1234567.5,"up":true}');
+  assert.deepEqual(notes, [
+    'Line 1 is the heading. Columns: ip, phone, people, load, up.',
+    'Stored as numbers: people (1.234.567 becomes 1234567), load (1.234.567,5 becomes 1234567.5).',
+    'Stored as booleans: up.',
+  ]);
+  assert.match(warnings, /ip is stored as text.* phone is stored as text.*the option number/);
+  assert.deepEqual((await read('ids;n\n101,102,103;1\n', { decimal: '.' })).values, ['{"ids":"101,102,103","n":1}']);
+  await assert.rejects(read(text, { number: ['up'] }), /line 2 has "true" in the column up/);
+});
+
+test('rows without a key are counted, and an export is not taken for a sheet', async () => {
+  assert.match((await read('id,n\nx,1\n,2\n,3\n', { key: 'id' })).warnings, /2 records get no key.* line 3/);
+  const exported = 'partition,offset,timestamp,key,value,headers\n0,0,,k,v,\n';
+  await assert.rejects(read(exported), /export them as JSON/);
+  assert.equal((await read(exported, { heading: 1 })).values.length, 1);
+});
+
 test('any text comes back from its cell', async () => {
   const row = fc.array(fc.string({ unit: fc.constantFrom(...'x,;\t|"\r\n ä\\') }), { minLength: 3, maxLength: 3 });
   await fc.assert(
@@ -86,7 +160,7 @@ test('any text comes back from its cell', async () => {
       const quoted = (cell: string) =>
         /["\r\n]/.test(cell) || cell.includes(separator) ? `"${cell.replaceAll('"', '""')}"` : cell;
       const text = [['a', 'b', 'c'], ...rows].map((cells) => cells.map(quoted).join(separator)).join('\r\n');
-      const { values } = await read(text);
+      const { values } = await read(text, { heading: 1, quotes: 'enclose' });
       assert.deepEqual(
         values.map((value) => Object.values(JSON.parse(value)).map((cell) => String(cell ?? '').trim())),
         rows.map((cells) => cells.map((cell) => cell.trim())),

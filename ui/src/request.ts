@@ -9,8 +9,11 @@ export const unauthorized = signal(0);
 /** A response with an error status, or no response (status 0). */
 export class RequestError extends Error {
   readonly status: number;
-  constructor(status: number, message: string) {
+  /** The JSON of the response. */
+  readonly answer: object;
+  constructor(status: number, message: string, answer: object = {}) {
     super(message);
+    this.answer = answer;
     this.status = status;
   }
 }
@@ -74,6 +77,7 @@ export async function send(path: string, options: RequestOptions = {}): Promise<
   throw new RequestError(
     response.status,
     typeof reason === 'string' ? reason : `The server responded with status ${response.status}.`,
+    answer,
   );
 }
 
@@ -100,11 +104,12 @@ export async function requestLines<Line>(
   }
 }
 
-/** Appends query parameters to a path, which may already have some. Omits undefined and empty values. */
+/** Appends query parameters to a path, which may already have some. Omits undefined and empty values, and repeats the name for a list. */
 export function withQuery(path: string, query: Readonly<Record<string, unknown>>): string {
   const parameters = new URLSearchParams();
   for (const [name, value] of Object.entries(query))
-    if (value !== undefined && value !== null && value !== '') parameters.set(name, String(value));
+    for (const each of [value].flat())
+      if (each !== undefined && each !== null && each !== '') parameters.append(name, String(each));
   const text = parameters.toString();
   if (text === '') return path;
   return `${path}${path.includes('?') ? '&' : '?'}${text}`;

@@ -1,4 +1,4 @@
-import type { Readable } from 'node:stream';
+import { addAbortSignal, Readable } from 'node:stream';
 import { type Command, Option } from 'commander';
 import { type KafkaClient, noPartition, sendBatch } from '../../client/index.ts';
 import type { CsvOptions } from '../../json-records/index.ts';
@@ -21,8 +21,22 @@ import { checkEncoding } from '../records/text-input.ts';
 /** How long a batch is sent again, like Kafka's delivery.timeout.ms. */
 const DELIVERY_MS = 120_000;
 const CODECS = { none: Codec.None, gzip: Codec.Gzip, snappy: Codec.Snappy, lz4: Codec.Lz4, zstd: Codec.Zstd };
+const CSV_OPTIONS = ['separator', 'decimal', 'quotes', 'heading', 'columns', 'text', 'number'] as const;
 /** Retries after which the reason is shown; an election needs fewer. */
 const SILENT_RETRIES = 4;
+
+const HELP = String.raw`
+Whatever consume writes with --format json or binary, produce reads back without a difference. Lines cannot hold every record: choose
+--encoding base64 on both sides for values with line ends. The input is checked before its first record is sent: all of a file or of CSV,
+another pipe until it pauses.
+
+Examples:
+  chronik produce customers --csv --key id < customers.csv
+  chronik produce orders -K '\t' < orders.tsv
+  chronik produce names --encoding windows-1252 < names.txt
+  chronik consume orders --format json | chronik produce copy --format json
+  echo '17:{"total":12.5}' | chronik produce orders -K : --key-format int64 --value-format schema
+  chronik produce pictures --format file --key cat < cat.jpg`;
 
 interface ProduceOptions extends CodingOptions, CsvOptions {
   readonly csv?: boolean;
@@ -77,7 +91,22 @@ export function addProduceCommand(program: Command, standardInput: Readable = pr
         '.',
       ]),
     )
-    .option('--heading <line>', 'of CSV: the line that names the columns (default: detected)', wholeNumber(1))
+    .addOption(
+      new Option(
+        '--quotes <meaning>',
+        'of CSV: whether quotes enclose cells (default: yes; with tabs, if all of them do)',
+      ).choices(['enclose', 'text']),
+    )
+    .option(
+      '--heading <line>',
+      'of CSV: the line that names the columns; 0 if there is none (default: detected)',
+      wholeNumber(0),
+    )
+    .option(
+      '--columns <name...>',
+      'of CSV: names for the columns of a file without a heading; with --heading, in place of it',
+    )
+    .option('--number <column...>', 'of CSV: columns that are numbers although they look like codes, as 1.234.567 does')
     .option('--text <column...>', 'of CSV: columns that are text although they have only numbers')
     .option('-H, --header <name=value>', 'a header of every record that has none; may be repeated', nameValue)
     .option('-p, --partition <partition>', 'send to this partition', wholeNumber(0))
@@ -95,21 +124,7 @@ export function addProduceCommand(program: Command, standardInput: Readable = pr
     .addOption(compressionOption())
     .addOption(acksOption())
     .option('--idempotent', 'store no record twice when a request is sent again; always on with --acks all')
-    .addHelpText(
-      'after',
-      String.raw`
-Whatever consume writes with --format json or binary, produce reads back without a difference. Lines cannot hold every record: choose
---encoding base64 on both sides for values with line ends. The input is checked before its first record is sent: all of a file or of CSV,
-another pipe until it pauses.
-
-Examples:
-  chronik produce customers --csv --key id < customers.csv
-  chronik produce orders -K '\t' < orders.tsv
-  chronik produce names --encoding windows-1252 < names.txt
-  chronik consume orders --format json | chronik produce copy --format json
-  echo '17:{"total":12.5}' | chronik produce orders -K : --key-format int64 --value-format schema
-  chronik produce pictures --format file --key cat < cat.jpg`,
-    )
+    .addHelpText('after', HELP)
     .action((topic: string, _: unknown, command: Command) => produce(topic, command.optsWithGlobals(), standardInput));
 }
 
@@ -119,9 +134,9 @@ async function produce(topic: string, options: ProduceOptions, standardInput: Re
   const input = openInput(options.file, standardInput);
   if (input.kind === 'terminal') note('Type records, one a line; Ctrl-D ends the input.');
   const csv = inputOptions.format === 'csv' ? await readCsvInput(input.open(), options.encoding, options) : undefined;
-  for (const warning of csv?.warnings ?? []) note(warning);
+  for (const text of csv === undefined ? [] : [...csv.notes, ...csv.warnings]) note(text);
   // CSV is in memory now, so it can be read again as a file can.
-  const source: ProduceInput = csv === undefined ? input : { kind: 'file', open: async function* () {} };
+  const source: ProduceInput = csv === undefined ? input : { kind: 'file', open: () => Readable.from([]) };
   const sent = await withKafka(options, (client) =>
     produceAll(client, topic, options, source, { ...inputOptions, csv }),
   );
@@ -158,7 +173,7 @@ function readingOptions(options: ProduceOptions): InputOptions {
   }
   if ((format === 'csv' || format === 'array') && ['hex', 'base64', 'binary'].includes(encoding))
     throw new UsageError(`--encoding ${encoding} does not go with --format ${format}`);
-  const csvOption = (['separator', 'decimal', 'heading', 'text'] as const).find((name) => options[name] !== undefined);
+  const csvOption = CSV_OPTIONS.find((name) => options[name] !== undefined);
   if (format !== 'csv' && csvOption !== undefined) throw new UsageError(`--${csvOption} needs --csv`);
   if (format === 'csv' && (options.delimiter !== '\n' || options.null !== undefined))
     throw new UsageError('--delimiter and --null do not go with --csv; --separator says what is between cells');
@@ -186,13 +201,16 @@ async function produceAll(
   let found: Promise<Destination> | undefined;
   const check = async (records: readonly InputRecord[]): Promise<void> => {
     found ??= findDestination(client, topic);
-    checkRecords(records, await found, options);
+    checkRecords(records, await found, options, inputOptions.csv !== undefined);
   };
   const progress = new Progress('sent');
   let sent = 0;
   let sender: RecordSender | undefined;
+  // The input may be idle for hours, so a failure ends it.
+  const failure = new AbortController();
+  const open = (): Readable => addAbortSignal(failure.signal, input.open());
   try {
-    for await (const records of checkedRecords(input, inputOptions, check)) {
+    for await (const records of checkedRecords({ ...input, open }, inputOptions, check)) {
       sender ??= new RecordSender(
         batchSender(client, topic, options),
         await found!,
@@ -201,12 +219,14 @@ async function produceAll(
           sent += more;
           progress.count(more);
         },
+        failure,
       );
       for (const record of records) await sender.add(record);
     }
     await sender?.flush();
     return sent;
-  } catch (error) {
+  } catch (caught) {
+    const error = failure.signal.reason ?? caught;
     // Flush the records read before the error. A failed flush is either this error or less important.
     await sender?.flush().catch(() => undefined);
     progress.end();
@@ -234,15 +254,18 @@ function batchSender(client: KafkaClient, topic: string, { acks, bootstrap }: Pr
   };
 }
 
-/** Rejects oversized records and nonexistent partitions. */
+/** Rejects oversized records, nonexistent partitions, and rows of CSV without a key that the topic needs. */
 function checkRecords(
   records: readonly InputRecord[],
-  { topic, partitions, batchBytesMax = Number.POSITIVE_INFINITY }: Destination,
+  { topic, partitions, needsKey, batchBytesMax = Number.POSITIVE_INFINITY }: Destination,
   options: ProduceOptions,
+  isCsv: boolean,
 ): void {
   for (const record of records) {
     const { partition = 0, place } = record;
     if (partition < 0 || partition >= partitions) throw noPartition(topic, partitions, partition);
+    if (isCsv && needsKey === true && record.key === null)
+      throw new CommandError(`${place} has no key, which the compacted topic ${topic} needs; --key names its column`);
     // Skip the size check if compression may make the record fit, or with acks=0.
     if (options.compression !== 'none' || options.acks === 0) continue;
     const bytes = (record.key?.length ?? 0) + (record.value?.length ?? 0);

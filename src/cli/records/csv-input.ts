@@ -20,8 +20,7 @@ export async function readCsvInput(
       throw new CommandError('CSV may have 500 MB: split the file, with the heading in each part');
   }
   const { readCsv } = await import('../../json-records/index.ts');
-  const asCommand = (text: string): string =>
-    text.replace(/the option (\w+)( or )?/g, (_, name, or) => `--${name}${or ? ' or --' : ''}`);
+  const asCommand = (text: string): string => text.replace(/the option (?=\w)/g, '--');
   try {
     const file = await readCsv(asUtf8(Buffer.concat(chunks.splice(0)), encoding), options);
     return { ...file, warnings: file.warnings.map(asCommand) };

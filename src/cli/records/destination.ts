@@ -31,7 +31,15 @@ export async function findDestination(client: KafkaClient, topic: string): Promi
   if (isInternal) throw new CommandError(`topic ${topic} is internal: records cannot be sent to it`);
   const resource = { resourceType: ResourceType.Topic, resourceName: topic };
   // A user with Write may lack DescribeConfigs. The broker checks the size then.
-  const described = await describeSettings(client, [resource], ['max.message.bytes']).catch(() => undefined);
-  const limit = described?.[0]?.find(({ name }) => name === 'max.message.bytes')?.value;
-  return { topic, partitions: partitions.length, batchBytesMax: limit == null ? undefined : Number(limit) };
+  const described = await describeSettings(client, [resource], ['max.message.bytes', 'cleanup.policy']).catch(
+    () => undefined,
+  );
+  const setting = (wanted: string) => described?.[0]?.find(({ name }) => name === wanted)?.value;
+  const limit = setting('max.message.bytes');
+  return {
+    topic,
+    partitions: partitions.length,
+    batchBytesMax: limit == null ? undefined : Number(limit),
+    needsKey: setting('cleanup.policy')?.includes('compact'),
+  };
 }

@@ -1,17 +1,18 @@
 import { counted, HttpError } from '../../base/index.ts';
 import { Column, type DecimalMark } from './column.ts';
-import { layoutOf } from './layout.ts';
+import { type Layout, type LayoutOptions, layoutOf } from './layout.ts';
 import { hasContent, type Row, rowsOf } from './rows.ts';
 
-export interface CsvOptions {
+export interface CsvOptions extends LayoutOptions {
   /** The column that is also the key of the records. */
   readonly key?: string | undefined;
-  readonly separator?: string | undefined;
   readonly decimal?: DecimalMark | undefined;
-  /** The line that names the columns, from 1. */
-  readonly heading?: number | undefined;
+  /** The names of the columns. The file then has no heading, unless `heading` gives its line. */
+  readonly columns?: readonly string[] | undefined;
   /** Columns that are text even if they have only numbers. */
   readonly text?: readonly string[] | undefined;
+  /** Columns that must have only numbers, even if they look like codes. */
+  readonly number?: readonly string[] | undefined;
 }
 
 export interface CsvRecord {
@@ -24,6 +25,10 @@ export interface CsvRecord {
 export interface CsvFile {
   readonly count: number;
   readonly columns: readonly string[];
+  /** The name of the column with the keys. */
+  readonly keyColumn: string | undefined;
+  /** Which line is the heading, and which columns are converted. */
+  readonly notes: readonly string[];
   /** What was left out, and which numbers stay text. */
   readonly warnings: readonly string[];
   /** Each row as a JSON object, some at a time. */
@@ -32,36 +37,48 @@ export interface CsvFile {
 
 /** As many as a sheet of Excel has. */
 const COLUMNS_MAX = 16_384;
+const NAMES_SHOWN = 50;
+const EXPORT_HEADING = 'partition,offset,timestamp,key,value,headers';
 const TOTAL = /^\s*(?:grand )?(?:total|sum|summe|gesamt)\W*$/i;
 
 /** Reads CSV in UTF-8, as spreadsheets save it. Throws HttpError, which names the line. */
 export async function readCsv(bytes: Buffer, options: CsvOptions): Promise<CsvFile> {
-  const layout = await layoutOf(bytes, options);
-  const { separator, heading, titles } = layout;
-  const names = namesIn(heading);
+  const headingLine = options.heading ?? (options.columns === undefined ? undefined : 0);
+  const layout = await layoutOf(bytes, { ...options, heading: headingLine });
+  const { separator, heading } = layout;
+  const hasHeading = headingLine !== 0;
+  const given = options.columns ?? (hasHeading ? heading.cells : heading.cells.map(() => ''));
+  const headingText = `${hasHeading ? 'the heading in ' : ''}line ${heading.line}`;
+  const source = options.columns === undefined ? headingText : 'the option columns';
+  const names = namesIn(given, source);
+  if (headingLine === undefined && names.join() === EXPORT_HEADING)
+    throw new HttpError(
+      400,
+      `an export in CSV does not keep records exactly: export them as JSON. To store its rows as objects, set the option heading to ${heading.line}`,
+    );
   const keyAt = options.key === undefined ? -1 : positionOf(options.key, names);
-  const texts = new Set(options.text?.map((name) => positionOf(name, names)));
-  const columns = names.map(
-    (name, at) => new Column(name, { decimal: options.decimal, separator, isText: texts.has(at) }),
-  );
-  const named = heading.cells.findLastIndex(hasContent) + 1;
-  const isData = ({ line, cells }: Row): boolean =>
-    // Files that were joined have the heading several times.
-    line > heading.line && (named === 1 || !heading.cells.every((name, at) => name.trim() === cells[at]?.trim()));
-  let [count, repeated, last] = [0, 0, heading];
+  const columns = columnsOf(names, separator, options);
+  const named = (options.columns ?? heading.cells).findLastIndex(hasContent) + 1;
+  // Files that were joined have the heading several times.
+  const repeatsHeading = ({ cells }: Row): boolean =>
+    named !== 1 && heading.cells.every((name, at) => name.trim() === cells[at]?.trim());
+  const isData = (row: Row): boolean =>
+    hasHeading ? row.line > heading.line && !repeatsHeading(row) : row.line >= heading.line;
+  const seen: Seen = { count: 0, repeated: 0, keyless: 0, firstKeylessLine: 0, last: heading };
   for await (const rows of rowsOf(bytes, layout))
     for (const row of rows) {
       const { line, cells } = row;
-      if (line > heading.line && !isData(row)) repeated++;
+      if (line > heading.line && !isData(row)) seen.repeated++;
       if (!isData(row)) continue;
       if (cells.length < named || cells.findLastIndex(hasContent) >= names.length)
-        throw wrongWidth(row, heading, separator);
+        throw wrongWidth(row, cells.length > names.length, `${source} has ${names.length}`, separator);
       for (let at = 0; at < columns.length; at++) columns[at]!.see(cells[at] ?? '', line);
-      count++;
-      last = row;
+      if (keyAt >= 0 && !cells[keyAt] && seen.keyless++ === 0) seen.firstKeylessLine = line;
+      seen.count++;
+      seen.last = row;
     }
-  if (count === 0) throw new HttpError(400, `the file has no rows after its heading in line ${heading.line}`);
-  const kept = [...columns.entries()].filter(([at, { isEmpty }]) => !isEmpty || hasContent(heading.cells[at]!));
+  if (seen.count === 0) throw new HttpError(400, `the file has no rows after its heading in line ${heading.line}`);
+  const kept = [...columns.entries()].filter(([at, { isEmpty }]) => !isEmpty || hasContent(given[at]!));
   const members = kept.map(([at, column]) => ({
     at,
     start: `,${JSON.stringify(column.name)}:`,
@@ -73,31 +90,68 @@ export async function readCsv(bytes: Buffer, options: CsvOptions): Promise<CsvFi
     const key = cells[keyAt] ?? '';
     return { line, key: key === '' ? null : Buffer.from(key), value: Buffer.from(`{${json.slice(1)}}`) };
   };
-  const warnings = [
-    titles > 0 &&
-      `The heading is in line ${heading.line}. ${counted(titles, 'row')} before it ${titles === 1 ? 'is' : 'are'} left out.`,
-    repeated > 0 &&
-      `${counted(repeated, 'row repeats', 'rows repeat')} the heading, and ${repeated === 1 ? 'is' : 'are'} left out.`,
-    TOTAL.test(last.cells.find(hasContent)!) && `Line ${last.line} seems to be a total, but becomes a record too.`,
-    ...columns.map(({ warning }) => warning),
-  ];
+  const keptNames = kept.map(([, { name }]) => name);
+  const start = hasHeading ? `Line ${heading.line} is the heading` : 'The file has no heading';
   return {
-    count,
-    columns: kept.map(([, { name }]) => name),
-    warnings: warnings.filter((warning) => typeof warning === 'string'),
+    count: seen.count,
+    columns: keptNames,
+    keyColumn: names[keyAt],
+    notes: [`${start}. Columns: ${namesText(keptNames)}.`, ...conversions(columns)],
+    warnings: warningsOf(layout, seen, columns),
     async *records() {
       for await (const rows of rowsOf(bytes, layout)) yield rows.filter(isData).map(recordOf);
     },
   };
 }
 
+/** What the check of all rows has found. */
+interface Seen {
+  count: number;
+  repeated: number;
+  keyless: number;
+  firstKeylessLine: number;
+  last: Row;
+}
+
+function columnsOf(names: readonly string[], separator: string, { decimal, text, number }: CsvOptions): Column[] {
+  const positions = (some: readonly string[] = []) => new Set(some.map((name) => positionOf(name, names)));
+  const [texts, numbers] = [positions(text), positions(number)];
+  const [both] = texts.intersection(numbers);
+  if (both !== undefined) throw new HttpError(400, `the column ${names[both]} cannot be both text and numbers`);
+  return names.map(
+    (name, at) => new Column(name, { decimal, separator, isText: texts.has(at), isNumber: numbers.has(at) }),
+  );
+}
+
+function conversions(columns: readonly Column[]): string[] {
+  return (['number', 'boolean'] as const).flatMap((wanted) => {
+    const labels = columns.filter(({ type }) => type === wanted).map(({ label }) => label);
+    return labels.length === 0 ? [] : `Stored as ${wanted}s: ${labels.join(', ')}.`;
+  });
+}
+
+function warningsOf({ heading, titles, quoteNote }: Layout, seen: Seen, columns: readonly Column[]): string[] {
+  const { repeated, keyless, firstKeylessLine, last } = seen;
+  return [
+    titles > 0 &&
+      `The heading is in line ${heading.line}. ${counted(titles, 'row')} before it ${titles === 1 ? 'is' : 'are'} left out.`,
+    repeated > 0 &&
+      `${counted(repeated, 'row repeats', 'rows repeat')} the heading, and ${repeated === 1 ? 'is' : 'are'} left out.`,
+    TOTAL.test(last.cells.find(hasContent)!) && `Line ${last.line} seems to be a total, but becomes a record too.`,
+    keyless > 0 &&
+      `${counted(keyless, 'record gets', 'records get')} no key, because the cell is empty, first in line ${firstKeylessLine}.`,
+    quoteNote,
+    ...columns.map(({ warning }) => warning),
+  ].filter((warning) => typeof warning === 'string');
+}
+
 /** A column without a name is called after its position. */
-function namesIn({ line, cells }: Row): readonly string[] {
-  if (cells.length > COLUMNS_MAX) throw new HttpError(400, `line ${line} has more than ${COLUMNS_MAX} columns`);
+function namesIn(cells: readonly string[], source: string): readonly string[] {
+  if (cells.length > COLUMNS_MAX) throw new HttpError(400, `${source} has more than ${COLUMNS_MAX} columns`);
   const names = cells.map((cell, at) => cell.trim() || `column${at + 1}`);
   const seen = new Set<string>();
   const twice = names.find((name) => seen.has(name) || !seen.add(name));
-  if (twice !== undefined) throw new HttpError(400, `line ${line} names two columns ${twice}: rename one of them`);
+  if (twice !== undefined) throw new HttpError(400, `${source} names two columns ${twice}: rename one of them`);
   return names;
 }
 
@@ -105,18 +159,19 @@ function positionOf(name: string, names: readonly string[]): number {
   const at = names.includes(name)
     ? names.indexOf(name)
     : names.findIndex((each) => each.toLowerCase() === name.toLowerCase());
-  if (at < 0) throw new HttpError(400, `the file has no column ${name}; it has ${names.slice(0, 50).join(', ')}`);
+  if (at < 0) throw new HttpError(400, `the file has no column ${name}; it has ${namesText(names)}`);
   return at;
 }
 
-function wrongWidth({ line, cells }: Row, heading: Row, separator: string): HttpError {
+function namesText(names: readonly string[]): string {
+  const more = names.length - NAMES_SHOWN;
+  return `${names.slice(0, NAMES_SHOWN).join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
+}
+
+function wrongWidth({ line, cells }: Row, isWider: boolean, expected: string, separator: string): HttpError {
   const shown = JSON.stringify(separator);
-  const advice =
-    cells.length > heading.cells.length
-      ? `a cell with ${shown} needs quotes, unless the option separator or heading has to be set`
-      : 'complete the line or remove it';
-  return new HttpError(
-    400,
-    `line ${line} has ${counted(cells.length, 'cell')}, but the heading in line ${heading.line} has ${heading.cells.length}: ${advice}`,
-  );
+  const advice = isWider
+    ? `a cell with ${shown} needs quotes, unless the option separator or the option heading has to be set`
+    : 'complete the line or remove it';
+  return new HttpError(400, `line ${line} has ${counted(cells.length, 'cell')}, but ${expected}: ${advice}`);
 }

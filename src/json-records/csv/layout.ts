@@ -1,12 +1,22 @@
 import { HttpError, maxOf } from '../../base/index.ts';
-import { looksNumeric } from './column.ts';
+import { signOfData } from './heading.ts';
+import { type Quoting, tabQuoting } from './quoting.ts';
 import { type Dialect, hasContent, type Row, rowsOf } from './rows.ts';
 
 /** How a file is divided, and which row names the columns. */
-export interface Layout extends Dialect {
+export interface Layout extends Dialect, Quoting {
+  /** In a file without a heading, its first row. */
   readonly heading: Row;
   /** Lines with content before the heading. */
   readonly titles: number;
+}
+
+export interface LayoutOptions {
+  readonly separator?: string | undefined;
+  /** The line that names the columns, from 1; 0 if there is none. */
+  readonly heading?: number | undefined;
+  /** Whether quotes enclose cells, or are text. */
+  readonly quotes?: 'enclose' | 'text' | undefined;
 }
 
 const SEPARATORS = ['\t', ';', ',', '|'];
@@ -14,41 +24,47 @@ const SEPARATORS = ['\t', ';', ',', '|'];
 const SAMPLE_ROWS = 100;
 const SAMPLE_BYTES = 1024 * 1024;
 const TITLES_MAX = 10;
-const YEAR = /^(?:19|20)\d\d$/;
 /** Excel reads the separator from such a first line. */
 const DECLARED = /^"?sep=(.)"?\s*[\r\n]/i;
 
 /** Finds what `given` leaves open. Throws HttpError rather than take data for the heading. */
-export async function layoutOf(
-  bytes: Buffer,
-  given: { readonly separator?: string | undefined; readonly heading?: number | undefined },
-): Promise<Layout> {
+export async function layoutOf(bytes: Buffer, given: LayoutOptions): Promise<Layout> {
   const declared = DECLARED.exec(bytes.toString('latin1', 0, 16))?.[1];
   const named = given.separator ?? declared;
-  let best: (Layout & { readonly fit: number }) | undefined;
+  let best: (Layout & { readonly fit: number; readonly below: readonly Row[] }) | undefined;
   let failure: unknown;
   for (const separator of named === undefined ? SEPARATORS : [named]) {
-    const { rows: all, error } = await sampleOf(bytes, { separator, isSpaced: false });
+    const quoting =
+      separator === '\t' && given.quotes === undefined
+        ? await tabQuoting(bytes)
+        : { isQuoted: given.quotes !== 'text' };
+    const { rows: all, error } = await sampleOf(bytes, { separator, isSpaced: false, ...quoting });
     if (error !== undefined && all.length === 0) failure ??= error;
     const rows = all.filter(({ line }) => declared === undefined || line > 1);
     const titles =
-      given.heading === undefined ? titleCount(rows) : rows.findIndex(({ line }) => line === given.heading);
+      given.heading === undefined
+        ? titleCount(rows)
+        : rows.findIndex(({ line }) => line === given.heading || given.heading === 0);
     const heading = rows[titles];
     if (heading === undefined) continue;
     const width = heading.cells.length;
+    const below = rows.slice(titles + 1);
     // A separator fits by the rows that it divides as it does the heading. Of two that divide all, the one with more columns.
-    const alike = rows.slice(titles).filter(({ cells }) => cells.length === width).length;
-    const fit = width === 1 ? 0 : alike + 1 - 1 / width;
+    const alike = below.filter(({ cells }) => cells.length === width).length;
+    const fit = width === 1 ? 0 : alike + 2 - 1 / width;
     const isSpaced = width > 1 && heading.cells.slice(1).every((cell) => cell.startsWith(' '));
-    if (best === undefined || fit > best.fit) best = { separator, isSpaced, heading, titles, fit };
+    if (best === undefined || fit > best.fit) best = { separator, isSpaced, ...quoting, heading, titles, fit, below };
   }
+  // A wrong quote in the first row must not turn each line into one cell.
+  if (failure !== undefined && (best?.fit ?? 0) === 0 && best?.isQuoted !== true && hasSeparator(best)) throw failure;
   if (best === undefined)
-    throw (
-      failure ??
-      new HttpError(400, given.heading === undefined ? 'the file is empty' : `no row begins in line ${given.heading}`)
-    );
-  if (given.heading === undefined) checkHeading(best);
+    throw new HttpError(400, given.heading ? `no row begins in line ${given.heading}` : 'the file is empty');
+  if (given.heading === undefined) checkHeading(best, best.below);
   return best;
+}
+
+function hasSeparator(layout: Layout | undefined): boolean {
+  return layout === undefined || SEPARATORS.some((separator) => layout.heading.cells[0]!.includes(separator));
 }
 
 async function sampleOf(bytes: Buffer, dialect: Dialect): Promise<{ rows: readonly Row[]; error?: unknown }> {
@@ -75,14 +91,11 @@ function titleCount(rows: readonly Row[]): number {
   );
 }
 
-function checkHeading({ heading: { line, cells }, titles }: Layout): void {
-  const number = cells.find((cell) => looksNumeric(cell) && !YEAR.test(cell.trim()));
-  const advice = 'give the line of the heading with the option heading';
-  if (number !== undefined)
-    throw new HttpError(
-      400,
-      `line ${line} seems to be no heading, since it has the number ${number}: add a line that names the columns, or ${advice}`,
-    );
+function checkHeading({ heading, titles }: Layout, below: readonly Row[]): void {
+  const { line, cells } = heading;
+  const sign = signOfData(heading, below);
+  const advice = 'set the option heading to the line that names the columns, or to 0 if there is none';
+  if (sign !== undefined) throw new HttpError(400, `line ${line} seems to be no heading, since ${sign}: ${advice}`);
   // This is also what a single column looks like, if some of its cells have the separator.
   if (titles > TITLES_MAX || (titles > 0 && titles === line - 1 && cells.length === 2))
     throw new HttpError(400, `the heading may be in line 1 or, after a title, in line ${line}: ${advice}`);

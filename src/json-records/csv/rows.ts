@@ -12,6 +12,8 @@ export interface Dialect {
   readonly separator: string;
   /** The spaces after a separator are not part of the next cell. */
   readonly isSpaced: boolean;
+  /** Otherwise quotes are text, and each line is a row. */
+  readonly isQuoted: boolean;
 }
 
 /** Other work gets its turn after this many bytes. */
@@ -25,15 +27,17 @@ const PROBLEMS: Readonly<Record<string, string>> = {
 };
 
 /** The rows of CSV in UTF-8 that have content, some at a time. Throws HttpError after the rows before a wrong quote. */
-export async function* rowsOf(bytes: Buffer, { separator, isSpaced }: Dialect): AsyncGenerator<readonly Row[], void> {
+export async function* rowsOf(
+  bytes: Buffer,
+  { separator, isSpaced, isQuoted }: Dialect,
+): AsyncGenerator<readonly Row[], void> {
   const { parse } = await import('csv-parse');
   const options: Options = {
     delimiter: separator,
     record_delimiter: ['\r\n', '\n', '\r'],
     relax_column_count: true,
     ltrim: isSpaced,
-    // Databases write tab-separated text without quoting.
-    relax_quotes: separator === '\t',
+    quote: isQuoted ? '"' : false,
   };
   let rows: Row[] = [];
   let line = 1;

@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
 import { after, suite, test } from 'node:test';
 import { messagesModule } from '../../../src/web/messages/index.ts';
+import { registryModule } from '../../../src/web/registry/index.ts';
 import { runInProcess } from '../../support/run-command.ts';
 import { startWeb } from '../host/support/web.ts';
 import { storedIn, valuesIn } from './support/stored.ts';
 
-const web = await startWeb([messagesModule], { topics: ['refused', 'http-arrays'] });
+const web = await startWeb([messagesModule, registryModule], { topics: ['refused', 'http-arrays'] });
 
 async function send(topic: string, query: string, body: string | Buffer, type = 'text/csv') {
   const init = { method: 'POST', headers: { 'content-type': type }, body } as RequestInit;
@@ -24,7 +25,13 @@ suite('files', () => {
   test('the command and the API store the same records for CSV, in a new topic', async () => {
     const latin = Buffer.from(SHEET, 'latin1');
     const checked = await send('by-api', 'dryRun=true', SHEET);
-    assert.deepEqual(checked, { status: 200, count: 2, columns: ['id', 'city', 'price'], warnings: checked.warnings });
+    assert.deepEqual(checked, {
+      status: 200,
+      count: 2,
+      columns: ['id', 'city', 'price'],
+      notes: ['Line 1 is the heading. Columns: id, city, price.'],
+      warnings: checked.warnings,
+    });
     assert.match(String(checked.warnings), /price is stored as text/);
     assert.equal((await web.request('/_api/topics/by-api/records')).status, 404);
     assert.equal(
@@ -41,6 +48,59 @@ suite('files', () => {
         ],
       );
     assert.match((await produce('warned --csv', SHEET)).stderr, /price is stored as text.* set --decimal/);
+  });
+
+  test('a file without a heading is imported, and the command says how it is read', async () => {
+    const rows = 'U-17,1.50\nU-18,2\n';
+    assert.match((await produce('headless --csv', rows)).stderr, /no heading.*set --heading/);
+    const { stderr } = await produce('headless --csv --columns id price', rows);
+    assert.match(stderr, /no heading\. Columns: id, price\.\nStored as numbers: price\./);
+    await send('headless', 'columns=id&columns=price', rows);
+    assert.deepEqual(
+      await valuesIn(web, 'headless'),
+      Array(2).fill(['{"id":"U-17","price":1.50}', '{"id":"U-18","price":2}']).flat(),
+    );
+  });
+
+  test('a compacted topic gets nothing of CSV with an empty key, and a failed check names the columns', async () => {
+    await runInProcess([
+      '-b',
+      `127.0.0.1:${web.chronik.port}`,
+      'topic',
+      'create',
+      'keyed',
+      '--config',
+      'cleanup.policy=compact',
+    ]);
+    const rows = `id,n\n${'a,1\n'.repeat(3_000)},2\n`;
+    assert.match((await produce('keyed --csv --key id', rows)).stderr, /line 3002 has no key/);
+    assert.partialDeepStrictEqual(await send('keyed', 'dryRun=true', rows), { status: 400, columns: ['id', 'n'] });
+    assert.deepEqual(await valuesIn(web, 'keyed'), []);
+  });
+
+  test('an import is encoded with the schemas of its topic, or says that it is not', async () => {
+    const fields = [
+      { name: 'id', type: 'int' },
+      { name: 'city', type: 'string' },
+    ];
+    for (const [side, schema] of [
+      ['key', 'int'],
+      ['value', { type: 'record', name: 'Order', fields }],
+    ])
+      await web.request(`/subjects/typed-${side}/versions`, {
+        method: 'POST',
+        body: { schema: JSON.stringify(schema) },
+      });
+    const rows = 'id,city\n7,Bonn\n';
+    assert.match(
+      String((await send('typed', 'dryRun=true', rows)).warnings),
+      /1 value is stored without the schema typed-value/,
+    );
+    assert.match((await send('typed', 'useSchemas=true', 'id,city\nx,Bonn\n')).error!, /^line 2: value/);
+    assert.equal((await send('typed', 'useSchemas=true&key=id', rows)).warnings, undefined);
+    await send('typed', 'useSchemas=true', '{"key":7,"value":{"id":7,"city":"Bonn"}}', 'text/plain');
+    const { records } = (await web.request('/_api/topics/typed/records')).body;
+    assert.partialDeepStrictEqual(records, Array(2).fill({ keyFormat: 'avro', valueFormat: 'avro' }));
   });
 
   test('nothing of CSV is sent if its last row is wrong', async () => {

@@ -56,17 +56,23 @@ async function roundTrip(stage: Stage): Promise<void> {
 }
 
 async function spreadsheet(stage: Stage): Promise<void> {
-  await createTopic(stage, 'import.sheet', {});
-  await visit(stage, '/topics/import.sheet', async ({ page }) => {
+  await createTopic(stage, 'import.sheet', COMPACTED);
+  await visit(stage, '/topics/import.sheet', async (view) => {
+    const { page } = view;
     const dialog = page.getByRole('dialog');
     await page.getByRole('button', { name: 'Import' }).click();
-    await choose(page, 'id;price\r\n007;12,5\r\n', 'prices.csv');
-    await dialog.getByText('The column price is stored as text').waitFor();
+    await choose(page, 'id;price;zip\r\n007;12,5;53111\r\n', 'prices.csv');
+    await dialog.getByText('the record has no key').waitFor();
     await dialog.getByLabel('Key column').selectOption('id');
-    await dialog.getByLabel('Numbers').selectOption(',');
+    await dialog.getByText(/The column price is stored as text.*set “Numbers”/).waitFor();
+    await dialog.getByLabel(/^Numbers/).selectOption(',');
+    await dialog.getByText('Stored as numbers: price (12,5 becomes 12.5), zip.').waitFor();
+    await dialog.getByText('Types of the columns').click();
+    await dialog.getByLabel('zip').selectOption('text');
     await dialog.getByRole('button', { name: 'Send 1 record' }).click();
     await dialog.waitFor({ state: 'hidden' });
-    assert.deepEqual(await recordsIn(stage, 'import.sheet'), [['007', '{"id":"007","price":12.5}']]);
+    assert.deepEqual(await recordsIn(stage, 'import.sheet'), [['007', '{"id":"007","price":12.5,"zip":"53111"}']]);
+    expectFailedRequests(view);
   });
 }
 

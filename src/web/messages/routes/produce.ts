@@ -1,20 +1,12 @@
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { counted, HttpError } from '../../../base/index.ts';
 import { existingTopics } from '../../../client/index.ts';
-import type { RecordSides } from '../../../decoding/index.ts';
-import {
-  type CsvFile,
-  type CsvOptions,
-  NO_RULES,
-  Outbox,
-  readCsv,
-  readInputRecord,
-  topicRules,
-} from '../../../json-records/index.ts';
+import { type CsvFile, type CsvOptions, NO_RULES, Outbox, readCsv, topicRules } from '../../../json-records/index.ts';
 import { disconnectSignal, statusOf, type WebServices } from '../../api/index.ts';
 import { BODY_BYTES_MAX, openTopic, Turns } from '../../ingest/index.ts';
 import type { MessagesContext } from '../context.ts';
 import { NamedSends } from '../writing/named-sends.ts';
+import { RecordReader } from '../writing/record-reader.ts';
 import { checkCount, inputsOf, parseRecords, type SendBody } from '../writing/send-body.ts';
 import { topicParams } from './record-query.ts';
 import { sentRecordSchema } from './record-schema.ts';
@@ -31,7 +23,26 @@ const csvParameters = {
   key: { type: 'string', description: 'CSV: the column that is also the key' },
   separator: { type: 'string', minLength: 1, maxLength: 1, description: 'CSV: between cells; detected by default' },
   decimal: { type: 'string', enum: ['.', ','], description: 'CSV: before the fractions of numbers' },
-  heading: { type: 'integer', minimum: 1, description: 'CSV: the line that names the columns; detected by default' },
+  quotes: {
+    type: 'string',
+    enum: ['enclose', 'text'],
+    description: 'CSV: whether quotes enclose cells. By default they do; with tabs, only if all of them do',
+  },
+  heading: {
+    type: 'integer',
+    minimum: 0,
+    description: 'CSV: the line that names the columns, or 0 if there is none; detected by default',
+  },
+  columns: {
+    type: 'array',
+    items: { type: 'string' },
+    description: 'CSV: names for the columns of a file without a heading; with heading, in place of it',
+  },
+  number: {
+    type: 'array',
+    items: { type: 'string' },
+    description: 'CSV: a column of numbers that look like codes, as 1.234.567 does',
+  },
   text: {
     type: 'array',
     items: { type: 'string' },
@@ -47,7 +58,18 @@ const schema = {
   consumes: ['application/json', 'application/x-ndjson', 'text/csv'],
   body: { type: 'object', properties: { records: { type: 'array', items: sentRecordSchema } } },
   response: {
-    200: { type: 'object', properties: { offsets, warnings: { type: 'array', items: { type: 'string' } } } },
+    200: {
+      type: 'object',
+      properties: {
+        offsets,
+        notes: {
+          type: 'array',
+          description: 'CSV: the heading, and the columns that are converted',
+          items: { type: 'string' },
+        },
+        warnings: { type: 'array', items: { type: 'string' } },
+      },
+    },
   },
   params: topicParams,
   querystring: {
@@ -60,6 +82,11 @@ const schema = {
           'values: each line, or each item of an array, is only a value. The default is csv for text/csv, and else records',
       },
       ...csvParameters,
+      useSchemas: {
+        type: 'boolean',
+        default: false,
+        description: 'encodes keys and values that name no format with the newest schemas of the topic, if it has some',
+      },
       repartition: { type: 'boolean', default: false, description: 'ignores the partitions that the records name' },
       dryRun: { type: 'boolean', default: false, description: 'only checks the records' },
       check: { type: 'boolean', default: false, description: 'the same as dryRun' },
@@ -76,7 +103,14 @@ const schema = {
 interface Send {
   Params: { topic: string };
   Body: SendBody | null | undefined;
-  Querystring: CsvOptions & { format?: string; repartition: boolean; dryRun: boolean; check: boolean; id?: string };
+  Querystring: CsvOptions & {
+    format?: string;
+    useSchemas: boolean;
+    repartition: boolean;
+    dryRun: boolean;
+    check: boolean;
+    id?: string;
+  };
 }
 
 /** Sends records. */
@@ -101,7 +135,7 @@ export async function produceRoutes(app: FastifyInstance, context: MessagesConte
 }
 
 /** Needs a scope of its own, because it parses all bodies. */
-function sendRoute(app: FastifyInstance, { sides }: MessagesContext, sends: NamedSends): void {
+function sendRoute(app: FastifyInstance, context: MessagesContext, sends: NamedSends): void {
   parseRecords(app);
   app.post<Send>(
     '/_api/topics/:topic/records',
@@ -115,7 +149,10 @@ function sendRoute(app: FastifyInstance, { sides }: MessagesContext, sends: Name
       } = request;
       if (body === null || body === undefined) throw new HttpError(400, 'the request has no records');
       const isDryRun = query.dryRun || query.check;
-      const input = 'csv' in body ? await csvInput(request, body.csv, isDryRun) : await jsonInput(request, body, sides);
+      const reader = new RecordReader(context, topic, query.useSchemas);
+      const input =
+        'csv' in body ? await csvInput(request, body.csv, reader, isDryRun) : await jsonInput(request, body, reader);
+      const layout = input.csv && { notes: input.csv.notes, ...(isDryRun && { columns: input.csv.columns }) };
       // The broker refuses a single record by itself.
       const needsRules = input.partitions !== undefined && (isDryRun || input.hasSeveral);
       const rules = needsRules ? await topicRules(services.kafka, topic) : NO_RULES;
@@ -133,16 +170,23 @@ function sendRoute(app: FastifyInstance, { sides }: MessagesContext, sends: Name
         if (count === 0) throw new HttpError(400, 'the request has no records');
         const warnings = [
           ...(input.csv?.warnings ?? []),
+          ...(isDryRun || input.hasSeveral ? await reader.warnings() : []),
           ...(outbox.expiredCount > 0 ? [expiredWarning(topic, outbox.expiredCount)] : []),
           ...(isDryRun && rules === undefined ? [UNCHECKED] : []),
         ];
         const answer = isDryRun
-          ? { count, columns: input.csv?.columns }
+          ? { count }
           : { offsets: await request.keepMemory(outbox.send(services.kafka, signal)) };
-        return { ...answer, ...(warnings.length > 0 && { warnings }) };
+        return { ...answer, ...layout, ...(warnings.length > 0 && { warnings }) };
       };
       const left = disconnectSignal(reply);
-      if (isDryRun || query.id === undefined) return work(left);
+      if (isDryRun)
+        return work(left).catch((error: unknown) => {
+          if (!(error instanceof HttpError) || layout === undefined) throw error;
+          // The remedy is often to name one of the columns.
+          return reply.code(error.statusCode).send({ error: error.message, ...layout });
+        });
+      if (query.id === undefined) return work(left);
       return sends.run(
         nameOf(services, topic, query.id),
         (cancelled) => work(AbortSignal.any([left, cancelled])),
@@ -164,7 +208,7 @@ interface Input {
 async function jsonInput(
   { params: { topic }, query, services }: FastifyRequest<Send>,
   body: Exclude<SendBody, { csv: Buffer }>,
-  sides: RecordSides,
+  reader: RecordReader,
 ): Promise<Input> {
   const misplaced = Object.keys(csvParameters).find((name) => name in query);
   if (misplaced !== undefined)
@@ -177,7 +221,7 @@ async function jsonInput(
   const [, second] = inputsOf(body, areValues);
   const records = async function* () {
     for (const { json, place } of inputsOf(body, areValues)) {
-      const record = await readInputRecord(json, topic, sides.forTopic(topic), place);
+      const record = await reader.ofJson(json, place);
       yield { record: query.repartition ? { ...record, partition: undefined } : record, place };
     }
   };
@@ -187,6 +231,7 @@ async function jsonInput(
 async function csvInput(
   { params: { topic }, query, services }: FastifyRequest<Send>,
   bytes: Buffer,
+  reader: RecordReader,
   isDryRun: boolean,
 ): Promise<Input> {
   const csv = await readCsv(bytes, query);
@@ -199,8 +244,11 @@ async function csvInput(
   const records = async function* () {
     const timestamp = Date.now();
     for await (const rows of csv.records())
-      for (const { line, key, value } of rows)
-        yield { record: { key, value, timestamp, partition: undefined }, place: `line ${line}: ` };
+      for (const row of rows) {
+        const place = `line ${row.line}: `;
+        const { key, value } = query.useSchemas ? await reader.ofRow(row, csv.keyColumn, place) : reader.plain(row);
+        yield { record: { key, value, timestamp, partition: undefined }, place };
+      }
   };
   return {
     partitions: await (isDryRun ? existing() : openTopic(services, topic)),
