@@ -62,6 +62,8 @@ export interface BrokerServices {
   readonly health?: (includeLoads: boolean) => Promise<DiagnosisInput> | undefined;
   /** Set by `Broker.deleteTopicsThrough`. Calls `remove` after about `waitMs` at most. Undefined while the node starts. */
   readonly aroundDeletion?: (topicId: string, waitMs: number, remove: () => Promise<void>) => Promise<void> | undefined;
+  /** Measures the search indexes and vectors of this node. Undefined if it has no data folder. */
+  readonly indexSizes?: { measure(): Promise<(topicId: Uuid, partition: number) => number> } | undefined;
   /** Loads the code of links at its first call. */
   readonly links?: (() => Promise<LinkRequests>) | undefined;
   readonly codecs: Codecs;

@@ -46,7 +46,8 @@ export function partitionList(text: string): number[] {
   const partitions: number[] = [];
   for (const part of text.split(',')) {
     const match = /^(\d{1,6})(?:-(\d{1,6}))?$/.exec(part.trim());
-    if (match === null) throw new InvalidArgumentError('must be partitions such as 0,2,5-7.');
+    if (match === null || Number(match[2]) < Number(match[1]))
+      throw new InvalidArgumentError('must be partitions such as 0,2,5-7.');
     const first = Number(match[1]);
     for (let partition = first; partition <= Number(match[2] ?? first); partition++) partitions.push(partition);
   }
@@ -58,10 +59,17 @@ export function partitionList(text: string): number[] {
  * for other text. A time without a zone is UTC, as in Kafka's tools.
  */
 export function moment(text: string, nowMs: number): number | undefined {
-  const age = /^(\d+)(s|m|h|d)$/.exec(text);
-  if (age !== null) return nowMs - Number(age[1]) * UNIT_MS[age[2] as keyof typeof UNIT_MS];
+  if (DURATION.test(text)) return nowMs - duration(text);
   if (/^\d{12,}$/.test(text)) return Number(text);
   return parseIsoMs(/^\d{4}-\d\d$/.test(text) ? `${text}-01` : text);
 }
 
+/** Parses a duration such as 90s, 15m, 2h or 7d into milliseconds. */
+export function duration(text: string): number {
+  const match = DURATION.exec(text);
+  if (match === null) throw new InvalidArgumentError('must be a duration such as 90s, 15m, 2h or 7d.');
+  return Number(match[1]) * UNIT_MS[match[2] as keyof typeof UNIT_MS];
+}
+
+const DURATION = /^(\d+)(s|m|h|d)$/;
 const UNIT_MS = { s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 };

@@ -1,3 +1,4 @@
+export { readAclPolicy } from './admin/acl-policy.ts';
 export { createAcls, deleteAcls, listAcls } from './admin/acls.ts';
 export { readAudit } from './admin/audit.ts';
 export { linkTotals } from './admin/link-totals.ts';
@@ -16,6 +17,7 @@ export { changeQuotas, listQuotas, type QuotaEntry } from './admin/quotas.ts';
 export {
   changeSettings,
   describeSettings,
+  inMilliseconds,
   type Resource,
   ResourceType,
   type Setting,
@@ -79,6 +81,7 @@ export {
   type OffsetTarget,
   type PlannedOffset,
   planOffsets,
+  skippedBy,
 } from './groups/group-offsets.ts';
 export {
   byTopicAndPartition,
@@ -124,7 +127,15 @@ export {
   type TopicPartition,
 } from './partitions/partition-offsets.ts';
 export { firstRecord, sendRecords } from './partitions/partition-records.ts';
-export { type PartitionSize, partitionSizes } from './partitions/partition-sizes.ts';
+export {
+  logBytesOf,
+  maySeeSizes,
+  type PartitionSize,
+  partitionSizes,
+  sizeOfReplica,
+  totalSize,
+  UNKNOWN_SIZE,
+} from './partitions/partition-sizes.ts';
 export { type AbortedProducer, type RawBatches, RawPartition, requireRestore } from './partitions/raw-batches.ts';
 export {
   deleteRecordsBefore,

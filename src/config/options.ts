@@ -35,6 +35,8 @@ export interface ServerOptions {
   readonly nodeId: number;
   /** The node whose further event loop this is. */
   readonly owner?: number;
+  /** The data folder of that node. */
+  readonly nodeDataDir?: string;
   /** The number of event loops that the node runs. Missing: 1. */
   readonly loops?: number;
   /** See LoopKey; only for a standalone node with further event loops whose clients must log in. */

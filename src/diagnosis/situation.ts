@@ -78,7 +78,7 @@ export interface Finding {
   readonly text: string;
   /** The finding in a few words, for lists of groups. Notes have none. */
   readonly summary?: string;
-  /** Whether the overview reports the group. False for common, harmless findings, such as an unused group. */
+  /** Whether `chronik doctor` reports the group. False for common findings, such as an unused group. */
   readonly isUrgent?: boolean;
   readonly advice?: string;
   /** The partition that the finding concerns. */

@@ -21,8 +21,8 @@ interface Volume {
 const UNKNOWN_VOLUME: Volume = { totalBytes: -1, usableBytes: -1 };
 
 /**
- * DescribeLogDirs, versions 1 to 5: the only data directory of this node, and the size of each partition in it. What an
- * object store has of a partition is in tagged fields, which Kafka's clients skip.
+ * DescribeLogDirs, versions 1 to 5: the only data directory of this node, and the size of each partition in it. Its search
+ * index, and what an object store has of it, are in tagged fields, which Kafka's clients skip.
  */
 export function describeLogDirsHandler(
   services: HandlerServices,
@@ -63,16 +63,30 @@ async function topicsOf(
       ? undefined
       : new Map(request.topics.map(({ topic, partitions }) => [topic, new Set(partitions)]));
   const topics = new Map<string, DescribeLogDirsResponseDescribeLogDirsPartitionInput[]>();
+  const indexSizeOf =
+    wanted?.size === 0
+      ? undefined
+      : await services.indexSizes?.measure().catch((error: Error) => {
+          services.logger.warn({}, `cannot measure the search indexes: ${error.message}`);
+        });
   const steps = new Steps(services.clock);
   for (const replica of [...services.partitions.all()]) {
     if (steps.isOver) await steps.next();
     const { topic, partition } = replica;
     // Skips logs that are not topics for clients, such as the metadata log.
-    if (services.metadata.topic(topic) === undefined) continue;
+    const id = services.metadata.topic(topic)?.id;
+    if (id === undefined) continue;
     if (wanted !== undefined && wanted.get(topic)?.has(partition) !== true) continue;
     const { sizeBytes, remoteHead, localStartOffset } = replica.status;
     const remote = remoteHead === undefined ? {} : { remoteSize: remoteHead.sizeBytes, localStartOffset };
-    const row = { partitionIndex: partition, partitionSize: sizeBytes, offsetLag: 0, isFutureKey: false, ...remote };
+    const row = {
+      partitionIndex: partition,
+      partitionSize: sizeBytes,
+      offsetLag: 0,
+      isFutureKey: false,
+      indexSize: indexSizeOf?.(id, partition) ?? -1,
+      ...remote,
+    };
     const rows = topics.get(topic);
     if (rows === undefined) topics.set(topic, [row]);
     else rows.push(row);

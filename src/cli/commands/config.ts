@@ -6,6 +6,7 @@ import type { GlobalOptions } from '../connection/session.ts';
 import { withKafka } from '../connection/with-kafka.ts';
 import { CommandError, UsageError } from '../failure.ts';
 import { note, printRecords, report } from '../output/output.ts';
+import { announceSettings, type ChangeOptions } from './changed-settings.ts';
 
 const SOURCE_DEFAULT = 5;
 
@@ -45,7 +46,8 @@ Examples:
   config
     .command('set <resource> <name=value...>')
     .description('change settings; an empty value (NAME=) goes back to the default')
-    .option('--dry-run', 'only let the broker check the values')
+    .option('--dry-run', 'only check the values, and say what they mean for stored records')
+    .option('-y, --yes', 'do not ask before a change that deletes records')
     .addHelpText(
       'after',
       `${RESOURCES}
@@ -94,16 +96,17 @@ async function getSettings(text: string, names: readonly string[], options: GetO
   });
 }
 
-interface SetOptions extends GlobalOptions {
-  readonly dryRun?: boolean;
-}
+type SetOptions = GlobalOptions & ChangeOptions;
 
 async function setSettings(text: string, changes: readonly string[], options: SetOptions): Promise<void> {
   const resource = parseResource(text);
   const pairs = (await Promise.all(changes.map(parseChange))).flat();
   const set = pairs.filter(([, value]) => value !== '');
   const remove = pairs.filter(([, value]) => value === '').map(([name]) => name);
-  await withKafka(options, (client) => changeSettings(client, resource, set, remove, options.dryRun === true));
+  await withKafka(options, async (client) => {
+    await announceSettings(client, resource, set, remove, options);
+    await changeSettings(client, resource, set, remove, options.dryRun === true);
+  });
   // Show secrets as null, as brokers do.
   const shown = set.map(([name, value]) => [name, isSecretSetting(name) ? null : value]);
   const result = { resource: text, set: Object.fromEntries(shown), deleted: remove };

@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
-import { changeQuotas, listQuotas } from '../../client/index.ts';
-import type { QuotaEntity } from '../../security/index.ts';
+import { changeQuotas, KafkaError, listQuotas } from '../../client/index.ts';
+import { ErrorCode } from '../../protocol/index.ts';
+import { entityName, type QuotaEntity } from '../../security/index.ts';
 import type { GlobalOptions } from '../connection/session.ts';
 import { withKafka } from '../connection/with-kafka.ts';
 import { UsageError } from '../failure.ts';
@@ -67,7 +68,16 @@ async function setQuotas(pairs: readonly string[], options: QuotaOptions): Promi
     ...(ip === undefined ? {} : { ip: ip || null }),
   };
   const values = new Map(pairs.map(parsePair));
-  await withKafka(options, (client) => changeQuotas(client, entity, values));
+  const before = await withKafka(options, async (client) => {
+    // Changing quotas does not need the right to list them.
+    const all = await listQuotas(client).catch((error: unknown) => {
+      if (!(error instanceof KafkaError && error.is(ErrorCode.CLUSTER_AUTHORIZATION_FAILED))) throw error;
+    });
+    await changeQuotas(client, entity, values);
+    return all?.find((each) => entityName(each.entity) === entityName(entity))?.values;
+  });
+  for (const [name, value] of before ?? [])
+    if (values.has(name) && values.get(name) !== value) note(`${name} was ${value} until now`);
   report(options.output, { entity, quotas: Object.fromEntries(values) }, 'the quotas are in effect');
 }
 

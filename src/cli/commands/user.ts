@@ -6,6 +6,7 @@ import { changePasswords, listUsers } from '../../client/index.ts';
 import type { GlobalOptions } from '../connection/session.ts';
 import { withKafka } from '../connection/with-kafka.ts';
 import { CommandError, UsageError } from '../failure.ts';
+import { confirmOnTerminal } from '../output/confirm.ts';
 import { note, printRecords, report } from '../output/output.ts';
 import { terminal } from '../output/terminal.ts';
 
@@ -20,7 +21,7 @@ Examples:
 
 const KEEP_JAAS = 'succeed even if PLAIN goes on using a password in a JAAS entry';
 
-type ChangeOptions = GlobalOptions & { readonly keepJaas?: boolean };
+type ChangeOptions = GlobalOptions & { readonly keepJaas?: boolean; readonly yes?: boolean };
 
 /** `chronik user …` */
 export function addUserCommands(program: Command, input: Readable = process.stdin): void {
@@ -41,6 +42,7 @@ export function addUserCommands(program: Command, input: Readable = process.stdi
     .command('delete <name>')
     .description('delete a user; connections that are open go on until they log in again')
     .option('--keep-jaas', KEEP_JAAS)
+    .option('-y, --yes', 'do not ask before the last super user is deleted')
     .action((name: string, _: unknown, command: Command) => deleteUser(name, command.optsWithGlobals()));
 }
 
@@ -79,6 +81,12 @@ function passwordText(bytes: Buffer): string {
 async function deleteUser(name: string, options: ChangeOptions): Promise<void> {
   const notice = await withKafka(options, async (client) => {
     const isKnown = (await listUsers(client)).some((each) => each.name === name);
+    const { lastSuperUserWarning } = await import('../../diagnosis/index.ts');
+    const lockOut = isKnown ? await lastSuperUserWarning(client, name) : undefined;
+    if (lockOut !== undefined) {
+      note(lockOut);
+      await confirmOnTerminal(`delete ${name}?`, options);
+    }
     const remaining = await changePasswords(client, name, null);
     if (isKnown) return remaining;
     throw new CommandError(remaining === undefined ? `there is no user ${name}` : `nothing was deleted. ${remaining}`);

@@ -104,3 +104,10 @@ async function responsibleBroker(client: KafkaClient, resource: Resource): Promi
   const known = brokers.map(({ nodeId }) => nodeId).join(', ');
   throw new ExplainedError(ErrorCode.RESOURCE_NOT_FOUND, `there is no broker ${resourceName}; there are ${known}`);
 }
+
+/** Topics have their times in milliseconds, and brokers some of them in hours or minutes. */
+export function inMilliseconds(source: string, value: string | null, name: string): string | null {
+  const unitMs = source.endsWith('.hours') ? 3_600_000 : source.endsWith('.minutes') ? 60_000 : 1;
+  if (value === null || !name.endsWith('.ms') || unitMs === 1) return value;
+  return Number(value) < 0 ? '-1' : String(Number(value) * unitMs);
+}

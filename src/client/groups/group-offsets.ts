@@ -1,3 +1,4 @@
+import { Limiter } from '../../base/index.ts';
 import { offsetCommitApi } from '../../protocol/generated/offset-commit.ts';
 import { ErrorCode } from '../../protocol/index.ts';
 import { ExplainedError, KafkaError } from '../errors.ts';
@@ -5,11 +6,14 @@ import type { KafkaClient } from '../kafka-client.ts';
 import {
   EARLIEST,
   existingTopics,
+  findOffsets,
   LATEST,
+  MAX_TIMESTAMP,
   offsetsAt,
   partitionKey,
   type TopicPartition,
 } from '../partitions/partition-offsets.ts';
+import { firstRecord } from '../partitions/partition-records.ts';
 import { hasMembers } from './group-deletion.ts';
 
 const {
@@ -23,6 +27,7 @@ const {
 
 /** How long a change waits for a partition without a leader. */
 const RETRY_TIMEOUT_MS = 15_000;
+const PARTITIONS_AT_ONCE = 16;
 
 /** The target of an offset reset. */
 export type OffsetTarget =
@@ -32,6 +37,8 @@ export type OffsetTarget =
   | { readonly to: 'offset'; readonly offset: number }
   /** The first record at or after a time; the end if there is none. */
   | { readonly to: 'time'; readonly timestampMs: number }
+  /** The first record from this long before the one that was read last; never forward. */
+  | { readonly to: 'back'; readonly byMs: number }
   /** A shift from the committed offset; negative means back. */
   | { readonly to: 'shift'; readonly by: number };
 
@@ -55,20 +62,50 @@ export async function planOffsets(
     offsetsOrThrow(client, partitions, LATEST),
     target.to === 'time' ? offsetsOrThrow(client, partitions, target.timestampMs) : undefined,
   ]);
-  return partitions.map(({ topic, partition }) => {
+  const limiter = new Limiter(PARTITIONS_AT_ONCE);
+  const plan = async ({ topic, partition }: TopicPartition): Promise<PlannedOffset> => {
     const key = partitionKey({ topic, partition });
     const [logStartOffset, endOffset, before] = [earliest.get(key)!, latest.get(key)!, committed.get(key)];
-    const wanted = (): number => {
+    const wanted = async (): Promise<number> => {
       if (target.to === 'earliest') return logStartOffset;
       if (target.to === 'latest') return endOffset;
       if (target.to === 'offset') return target.offset;
       if (target.to === 'time') return atTime!.get(key)! >= 0 ? atTime!.get(key)! : endOffset;
-      if (before !== undefined) return before + target.by;
-      throw new ExplainedError(ErrorCode.INVALID_REQUEST, `${topic}-${partition} has no committed offset to shift`);
+      if (before === undefined)
+        throw new ExplainedError(ErrorCode.INVALID_REQUEST, `${topic}-${partition} has no committed offset to shift`);
+      if (target.to === 'shift') return before + target.by;
+      const offset = Math.min(before, endOffset);
+      return offset <= logStartOffset
+        ? offset
+        : limiter.run(() => offsetBefore(client, { topic, partition, offset }, target.byMs));
     };
-    const after = Math.min(Math.max(wanted(), logStartOffset), endOffset);
+    const after = Math.min(Math.max(await wanted(), logStartOffset), endOffset);
     return { topic, partition, before: before ?? null, after, logStartOffset, endOffset };
-  });
+  };
+  return Promise.all(partitions.map(plan));
+}
+
+async function offsetBefore(
+  client: KafkaClient,
+  position: TopicPartition & { readonly offset: number },
+  byMs: number,
+): Promise<number> {
+  const { topic, partition, offset } = position;
+  const find = async (timestamp: number) =>
+    (await findOffsets(client, topic, [partition], timestamp, true)).get(partition)!;
+  // If only a transaction's marker is left to read, the newest record gives the time.
+  const { timestamp } =
+    (await firstRecord(client, { topic, partition, offset: offset - 1 }, true)) ?? (await find(MAX_TIMESTAMP));
+  const found = await find(Math.max(0, timestamp - byMs));
+  return found.offset < 0 ? offset : Math.min(offset, found.offset);
+}
+
+/** How many records a group would never read after this change. Deleted ones do not count. */
+export function skippedBy(planned: readonly PlannedOffset[]): number {
+  return planned.reduce(
+    (sum, { before, after, logStartOffset }) => sum + Math.max(0, after - Math.max(before ?? after, logStartOffset)),
+    0,
+  );
 }
 
 /** All partitions of a topic, or those of `indexes`, which must exist. */

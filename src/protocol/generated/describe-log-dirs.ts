@@ -71,6 +71,8 @@ export interface DescribeLogDirsResponseDescribeLogDirsPartition {
   readonly remoteSize: number;
   /** Since version 2. */
   readonly localStartOffset: number;
+  /** Since version 2. */
+  readonly indexSize: number;
 }
 
 export interface DescribeLogDirsResponseDescribeLogDirsPartitionInput {
@@ -80,6 +82,7 @@ export interface DescribeLogDirsResponseDescribeLogDirsPartitionInput {
   readonly isFutureKey: boolean;
   readonly remoteSize?: number | bigint | undefined;
   readonly localStartOffset?: number | bigint | undefined;
+  readonly indexSize?: number | bigint | undefined;
 }
 
 export interface DescribeLogDirsResponseDescribeLogDirsTopic {
@@ -135,6 +138,7 @@ function readDescribeLogDirsResponseDescribeLogDirsPartition(reader: Reader, ver
   const isFutureKey = reader.bool();
   let remoteSize: number = -1;
   let localStartOffset: number = -1;
+  let indexSize: number = -1;
   if (flexible) {
     for (let tags = reader.tagCount(); tags > 0; tags--) {
       const tag = reader.uvarint();
@@ -148,13 +152,17 @@ function readDescribeLogDirsResponseDescribeLogDirsPartition(reader: Reader, ver
           localStartOffset = reader.int64();
           break;
         }
+        case 10002: {
+          indexSize = reader.int64();
+          break;
+        }
         default:
           reader.skipTo(end);
       }
       reader.expectTagEnd(end);
     }
   }
-  return { partitionIndex, partitionSize, offsetLag, isFutureKey, remoteSize, localStartOffset };
+  return { partitionIndex, partitionSize, offsetLag, isFutureKey, remoteSize, localStartOffset, indexSize };
 }
 
 function readDescribeLogDirsResponseDescribeLogDirsTopic(reader: Reader, version: number): DescribeLogDirsResponseDescribeLogDirsTopic {
@@ -201,7 +209,8 @@ function writeDescribeLogDirsResponseDescribeLogDirsPartition(writer: Writer, va
   if (flexible) {
     const remoteSizeSet = value.remoteSize !== undefined && Number(value.remoteSize) !== -1;
     const localStartOffsetSet = value.localStartOffset !== undefined && Number(value.localStartOffset) !== -1;
-    writer.uvarint((remoteSizeSet ? 1 : 0) + (localStartOffsetSet ? 1 : 0));
+    const indexSizeSet = value.indexSize !== undefined && Number(value.indexSize) !== -1;
+    writer.uvarint((remoteSizeSet ? 1 : 0) + (localStartOffsetSet ? 1 : 0) + (indexSizeSet ? 1 : 0));
     if (remoteSizeSet) {
       const mark = writer.beginTag(10000);
       writer.int64(value.remoteSize ?? -1);
@@ -210,6 +219,11 @@ function writeDescribeLogDirsResponseDescribeLogDirsPartition(writer: Writer, va
     if (localStartOffsetSet) {
       const mark = writer.beginTag(10001);
       writer.int64(value.localStartOffset ?? -1);
+      writer.endTag(mark);
+    }
+    if (indexSizeSet) {
+      const mark = writer.beginTag(10002);
+      writer.int64(value.indexSize ?? -1);
       writer.endTag(mark);
     }
   }

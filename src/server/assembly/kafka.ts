@@ -7,6 +7,7 @@ import type { Metadata } from '../../metadata/index.ts';
 import { SchemaThread } from '../node/schema-thread.ts';
 import { announceToAdministrator } from '../process/secured-options.ts';
 import { addressError, orStartError, StartError } from '../start-error.ts';
+import { IndexSizes } from '../web/index-sizes.ts';
 import type { ClusterPart } from './cluster.ts';
 import type { NodeContext } from './context.ts';
 import type { ServicesPart } from './services.ts';
@@ -88,6 +89,7 @@ function brokerOf(
       audit,
       attachTopic: recovery?.attachTopic,
       links: () => links.admin(),
+      indexSizes: dataDir === undefined ? undefined : new IndexSizes(options.nodeDataDir ?? dataDir, clock),
       schemas: new SchemaValidation(schemaThread.check, clock, loggerOf('broker')),
       partitions: replicas,
       transactionParticipant: coordinators.transactionParticipant,

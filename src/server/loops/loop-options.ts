@@ -51,6 +51,7 @@ export function furtherLoopOptions(first: ServerOptions, loop: number, raftPort:
     advertised: shifted(advertised, loop),
     listeners: listeners.map((listener) => shiftedListener(listener, loop)),
     dataDir: folder,
+    nodeDataDir: dataDir,
     metricsPort: null,
     searchPort: null,
     postgresPort: null,

@@ -107,11 +107,11 @@ test('the list has groups of all types with their members and lag, and is filter
     (await get(`/_api/groups?${query}`)).groups.map(({ group }: { group: string }) => group);
   assert.deepEqual(
     await names('topic=orders'),
-    ['classic', 'billing', 'modern'],
+    ['billing', 'classic', 'modern'],
     'what is urgent, then the largest lag',
   );
-  assert.deepEqual(await names('topic=orders&limit=1&offset=1'), ['billing']);
-  assert.deepEqual(await names('problems=true'), ['classic'], 'idle groups are no problem');
+  assert.deepEqual(await names('topic=orders&limit=1&offset=1'), ['classic']);
+  assert.deepEqual(await names('problems=true'), ['billing', 'classic'], 'all whose page shows a red problem');
   assert.deepEqual(await names('state=EMPTY'), ['billing']);
   assert.deepEqual(await names('type=streams'), ['app']);
   assert.deepEqual(await names('filter=ASS'), ['classic']);

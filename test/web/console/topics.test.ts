@@ -37,9 +37,16 @@ test('topics tell when they were last written', async () => {
     ['old', 1_000],
     ['empty', null],
   ]);
+  const { takenMs } = await snapshotsOf(web.services).latest();
   await send('old', 1_500);
+  await send('new', takenMs + 1);
   await snapshotsOf(web.services).renew();
-  const [[name, lastMs]] = await listed();
-  assert.equal(name, 'old', 'growing offsets say that it was written just now');
-  assert.ok(lastMs > 2_000);
+  assert.deepEqual(
+    (await listed()).slice(0, 2),
+    [
+      ['new', takenMs + 1],
+      ['old', takenMs],
+    ],
+    'the time of the record, but not before the previous look',
+  );
 });

@@ -126,7 +126,12 @@ export function ChangeDialog<Answer = unknown>(props: ChangeDialogProps<Answer>)
         )}
         <footer>
           <Button onClick={onClose}>Cancel</Button>
-          <Button type="submit" kind={isDangerous ? 'danger' : 'primary'} disabled={!mayApply} isBusy={isBusy}>
+          <Button
+            type="submit"
+            kind={isDangerous || value?.confirm !== undefined ? 'danger' : 'primary'}
+            disabled={!mayApply}
+            isBusy={isBusy}
+          >
             {action}
           </Button>
         </footer>

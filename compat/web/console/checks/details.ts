@@ -68,7 +68,7 @@ async function group(stage: Stage): Promise<void> {
     await dialog.getByLabel('Shift by').fill('-10m');
     await dialog.getByText('For a duration, choose').waitFor();
     await dialog.getByLabel('Continue at').selectOption('ago');
-    await dialog.getByLabel('How long ago').fill('1 h');
+    await dialog.getByLabel('How long before').fill('1 h');
     await dialog.getByRole('button', { name: 'Change offsets' }).click();
     await page.getByText('3 records wait').waitFor();
   });

@@ -1,4 +1,4 @@
-import { describeSettings, type KafkaClient, KafkaError, listAcls, ResourceType } from '../../../client/index.ts';
+import { type KafkaClient, KafkaError, listAcls, readAclPolicy } from '../../../client/index.ts';
 import { ErrorCode } from '../../../protocol/index.ts';
 import {
   type AccessQuestion,
@@ -13,9 +13,6 @@ import { withKafka } from '../../connection/with-kafka.ts';
 import { CommandError, UsageError } from '../../failure.ts';
 import { note, printJson, printLine } from '../../output/output.ts';
 import { aclRecord } from './acl-record.ts';
-
-const SUPER_USERS = 'super.users';
-const ALLOW_EVERYONE = 'allow.everyone.if.no.acl.found';
 
 /** `chronik acl check`. Throws CommandError if anything is denied. */
 export async function checkAcls(questions: readonly AccessQuestion[], options: GlobalOptions): Promise<void> {
@@ -63,18 +60,10 @@ async function readRules(client: KafkaClient): Promise<{ acls: readonly AclRule[
 }
 
 async function readPolicy(client: KafkaClient): Promise<AclPolicy> {
-  const { brokers } = await client.metadata([]);
-  const resource = { resourceType: ResourceType.Broker, resourceName: String(brokers[0]?.nodeId) };
-  const [settings = []] = await describeSettings(client, [resource], [SUPER_USERS, ALLOW_EVERYONE]).catch(
-    (error: unknown) => {
-      if (error instanceof KafkaError && error.is(ErrorCode.CLUSTER_AUTHORIZATION_FAILED)) return [];
-      throw error;
-    },
-  );
-  const value = (wanted: string) => settings.find(({ name }) => name === wanted)?.value ?? undefined;
-  if (value(ALLOW_EVERYONE) === undefined)
+  const policy = await readAclPolicy(client);
+  if (policy === undefined)
     note(
-      `only ACLs are considered: ${SUPER_USERS} and ${ALLOW_EVERYONE} may allow more, and reading them needs a Chronik broker and DescribeConfigs on the cluster`,
+      'only ACLs are considered: super.users and allow.everyone.if.no.acl.found may allow more, and reading them needs a Chronik broker and DescribeConfigs on the cluster',
     );
-  return { superUsers: superUsersOf(value(SUPER_USERS) ?? ''), allowIfNoAcl: value(ALLOW_EVERYONE) === 'true' };
+  return policy ?? { superUsers: superUsersOf(''), allowIfNoAcl: false };
 }

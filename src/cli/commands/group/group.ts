@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import { allGroups, deleteGroup, type KafkaClient, KafkaError, noGroup } from '../../../client/index.ts';
 import { totalLags } from '../../../diagnosis/index.ts';
-import { partitionList, wholeNumber } from '../../arguments.ts';
+import { duration, partitionList, wholeNumber } from '../../arguments.ts';
 import type { GlobalOptions } from '../../connection/session.ts';
 import { withKafka } from '../../connection/with-kafka.ts';
 import { CommandError } from '../../failure.ts';
@@ -61,7 +61,9 @@ export function resettable(command: Command): Command {
       'to the first record at or after an ISO date, milliseconds since 1970, or an age such as 2h; to the end if there is none',
     )
     .option('--shift-by <records>', 'forward, or back if negative', wholeNumber(Number.MIN_SAFE_INTEGER))
-    .option('--dry-run', 'only show what would be set');
+    .option('--back-by <duration>', 'back from the record that was read last, by a time such as 10m', duration)
+    .option('--dry-run', 'only show what would be set')
+    .option('-y, --yes', 'do not ask before records are skipped');
 }
 
 /** Lists the groups of the given types; empty `types` means all. */

@@ -15,6 +15,8 @@ import {
   type Setting,
   SOURCE_TOPIC,
   type TopicPartition,
+  totalSize,
+  UNKNOWN_SIZE,
 } from '../../../client/index.ts';
 import type { MetadataResponseTopic } from '../../../protocol/generated/metadata.ts';
 import { ErrorCode } from '../../../protocol/index.ts';
@@ -61,8 +63,6 @@ export function partitionsOf({ name, partitions }: MetadataResponseTopic): Topic
   return partitions.map(({ partitionIndex: partition }) => ({ topic: name!, partition }));
 }
 
-const UNKNOWN_SIZE = { sizeBytes: null, remoteSizeBytes: null, localStartOffset: null };
-
 interface Measured {
   readonly starts: ReadonlyMap<string, OffsetOrError>;
   readonly ends: ReadonlyMap<string, OffsetOrError>;
@@ -98,8 +98,7 @@ function describe(
     id: topic.topicId,
     configs: own === undefined ? null : Object.fromEntries(own.map(({ name, value }) => [name, value ?? ''])),
     records: sumOrNull(partitions.map(({ records }) => records)),
-    sizeBytes: sumOrNull(partitions.map(({ sizeBytes }) => sizeBytes)),
-    remoteSizeBytes: sumOrNull(partitions.map(({ remoteSizeBytes }) => remoteSizeBytes)),
+    ...totalSize(partitionsOf(topic).map((each) => sizes.get(partitionKey(each)))),
     /** The totals that lack a partition. */
     incomplete: (['records', 'sizeBytes'] as const).filter((name) => partitions.some((each) => each[name] === null)),
     partitions,
@@ -108,7 +107,7 @@ function describe(
 }
 
 /** Sum of the known values; null if none is known. */
-export function sumOrNull(numbers: readonly (number | null)[]): number | null {
+function sumOrNull(numbers: readonly (number | null)[]): number | null {
   const known = numbers.filter((each) => each !== null);
   return known.length === 0 ? null : known.reduce((sum, each) => sum + each, 0);
 }
@@ -134,6 +133,7 @@ function printTopic(topic: Described, gapBefore: boolean): void {
       'END',
       'RECORDS',
       'SIZE',
+      ...(topic.indexSizeBytes ? ['OF IT INDEX'] : []),
       ...(isTiered ? ['LOCAL START', 'IN STORE'] : []),
     ],
     topic.partitions.map((each) => [
@@ -145,6 +145,7 @@ function printTopic(topic: Described, gapBefore: boolean): void {
       each.endOffset,
       each.records,
       bytesOrNull(each.sizeBytes),
+      ...(topic.indexSizeBytes ? [bytesOrNull(each.indexSizeBytes)] : []),
       ...(isTiered ? [each.localStartOffset, bytesOrNull(each.remoteSizeBytes)] : []),
     ]),
   );
@@ -152,9 +153,10 @@ function printTopic(topic: Described, gapBefore: boolean): void {
   const inStore = topic.remoteSizeBytes === null ? '' : `, ${bytesText(topic.remoteSizeBytes)} in the object store`;
   const atLeast = topic.incomplete.includes('sizeBytes') ? 'at least ' : '';
   const size = topic.sizeBytes === null ? '' : `, ${atLeast}${bytesText(topic.sizeBytes)} on the leaders' disks`;
+  const index = topic.indexSizeBytes ? ` (${bytesText(topic.indexSizeBytes)} of it index)` : '';
   const part = topic.incomplete.includes('records') ? ' in the partitions that answer' : '';
   const records = `${atMost}${topic.records} ${topic.records === 1 ? 'record' : 'records'}${part}`;
-  printLine(`${topic.records === null ? 'an unknown number of records' : records}${size}${inStore}`);
+  printLine(`${topic.records === null ? 'an unknown number of records' : records}${size}${index}${inStore}`);
   const leaderless = topic.partitions.filter(({ leader }) => leader === -1).length;
   if (leaderless > 0) note(`${leaderless} of the partitions of ${topic.topic} have no leader now`);
 }

@@ -10,6 +10,7 @@ import {
   createTopics as requestTopics,
   type TopicResult,
   topicRefusal,
+  totalSize,
 } from '../../../client/index.ts';
 import { ErrorCode } from '../../../protocol/index.ts';
 import { nameValue, partitionList, wholeNumber } from '../../arguments.ts';
@@ -19,8 +20,9 @@ import { CommandError, UsageError } from '../../failure.ts';
 import { note, printJson, printTable, report } from '../../output/output.ts';
 import { watchable } from '../../output/watch.ts';
 import { attachTopic } from '../backup/topic-attach.ts';
+import { announceSettings, type ChangeOptions } from '../changed-settings.ts';
 import { deleteRecords } from './topic-delete-records.ts';
-import { bytesOrNull, describeTopics, partitionsOf, sumOrNull } from './topic-describe.ts';
+import { bytesOrNull, describeTopics, partitionsOf } from './topic-describe.ts';
 import { skipDamaged } from './topic-skip-damage.ts';
 
 const { NONE, TOPIC_ALREADY_EXISTS, UNKNOWN_TOPIC_OR_PARTITION } = ErrorCode;
@@ -32,7 +34,7 @@ interface CreateOptions extends GlobalOptions {
   readonly ifNotExists?: boolean;
 }
 
-interface AlterOptions extends GlobalOptions {
+interface AlterOptions extends GlobalOptions, ChangeOptions {
   readonly partitions?: number;
   readonly config?: readonly (readonly [string, string])[];
   readonly deleteConfig?: readonly string[];
@@ -71,9 +73,9 @@ Examples:
     .addHelpText(
       'after',
       `
-RECORDS is the distance from the first offset to the end: a compacted topic has fewer. SIZE is what the leader has on disk, compressed
-as the producers sent it; the other replicas take as much again. IN STORE is what the object store has of a tiered topic: records before
-LOCAL START are only there.`,
+RECORDS is the distance from the first offset to the end: a compacted topic has fewer. SIZE is what the leader has on disk: the log, compressed
+as the producers sent it, and the search index with its vectors. The other replicas take as much again. IN STORE is what the object store
+has of a tiered topic: records before LOCAL START are only there.`,
     )
     .action((names: string[], _: unknown, command: Command) => describeTopics(names, command.optsWithGlobals()));
 
@@ -83,6 +85,7 @@ LOCAL START are only there.`,
     .option('-p, --partitions <count>', 'the new number of partitions, larger than now', wholeNumber(1))
     .option('-c, --config <name=value>', 'set; may be repeated', nameValue)
     .option('--delete-config <name...>', 'back to the broker’s default')
+    .option('-y, --yes', 'do not ask before a change that deletes records')
     .action((name: string, _: unknown, command: Command) => alterTopic(name, command.optsWithGlobals()));
 
   topic
@@ -220,8 +223,7 @@ async function listTopics(options: GlobalOptions & { readonly internal?: boolean
           topic: topic.name ?? '',
           partitions: topic.partitions.length,
           replicas: topic.partitions[0]?.replicaNodes.length,
-          sizeBytes: sumOrNull(found.map((each) => each?.sizeBytes ?? null)),
-          remoteSizeBytes: sumOrNull(found.map((each) => each?.remoteSizeBytes ?? null)),
+          ...totalSize(found),
           incomplete: found.includes(undefined) ? ['sizeBytes'] : [],
           id: topic.isInternal ? null : topic.topicId,
         };
@@ -232,13 +234,23 @@ async function listTopics(options: GlobalOptions & { readonly internal?: boolean
       return;
     }
     const isTiered = records.some(({ remoteSizeBytes }) => remoteSizeBytes !== null);
+    const isIndexed = records.some(({ indexSizeBytes }) => indexSizeBytes);
     printTable(
-      ['TOPIC', 'PARTITIONS', 'REPLICAS', 'SIZE', ...(isTiered ? ['IN STORE'] : []), 'ID'],
-      records.map(({ topic, partitions, replicas, sizeBytes, remoteSizeBytes, incomplete, id }) => [
+      [
+        'TOPIC',
+        'PARTITIONS',
+        'REPLICAS',
+        'SIZE',
+        ...(isIndexed ? ['OF IT INDEX'] : []),
+        ...(isTiered ? ['IN STORE'] : []),
+        'ID',
+      ],
+      records.map(({ topic, partitions, replicas, sizeBytes, indexSizeBytes, remoteSizeBytes, incomplete, id }) => [
         topic,
         partitions,
         replicas,
         sizeBytes !== null && incomplete.length > 0 ? `at least ${bytesOrNull(sizeBytes)}` : bytesOrNull(sizeBytes),
+        ...(isIndexed ? [bytesOrNull(indexSizeBytes)] : []),
         ...(isTiered ? [bytesOrNull(remoteSizeBytes)] : []),
         id,
       ]),
@@ -255,10 +267,11 @@ async function alterTopic(name: string, options: AlterOptions): Promise<void> {
   }
   await withKafka(options, async (client) => {
     await existingTopics(client, [name]);
+    const resource = { resourceType: ResourceType.Topic, resourceName: name };
+    await announceSettings(client, resource, set, remove, options);
     if (count !== undefined) {
       throwRefusals([await addPartitions(client, name, count)], undefined);
     }
-    const resource = { resourceType: ResourceType.Topic, resourceName: name };
     if (set.length + remove.length > 0) await changeSettings(client, resource, set, remove);
     report(options.output, { altered: name }, `altered ${name}`);
   });

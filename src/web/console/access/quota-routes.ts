@@ -69,7 +69,11 @@ export function quotaRoutes(app: FastifyInstance): void {
           ? `${key} is no longer limited for ${who} here.`
           : `${who} may ${UNITS[key]!(value)} on each node.`,
       );
-      return { effects, command: commandOf(services, entity, changes) };
+      const warnings = changes.flatMap(([key, value]) => {
+        const before = same?.values.get(key);
+        return value === null || before === undefined ? [] : `This replaces the present limit: ${UNITS[key]!(before)}.`;
+      });
+      return { effects, warnings, command: commandOf(services, entity, changes) };
     },
   );
 }

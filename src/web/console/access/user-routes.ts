@@ -1,6 +1,7 @@
 import type { FastifyInstance } from 'fastify';
 import { HttpError } from '../../../base/index.ts';
 import { changePasswords, KafkaError, listAcls, listUsers } from '../../../client/index.ts';
+import { lastSuperUserWarning } from '../../../diagnosis/index.ts';
 import { ErrorCode } from '../../../protocol/index.ts';
 import type { WebServices } from '../../api/index.ts';
 import { chronikCommand, counted, type DryRunQuery, dryRunQuery, listed, type Preview } from '../preview.ts';
@@ -75,6 +76,7 @@ export function userRoutes(app: FastifyInstance): void {
     async ({ params: { user }, query, services }): Promise<Preview> => {
       const known = (await listUsers(services.kafka)).find(({ name }) => name === user);
       const acls = (await aclCounts(services))?.get(`User:${user}`) ?? 0;
+      const lockOut = await lastSuperUserWarning(services.kafka, user);
       const notice = query.dryRun ? undefined : await changePasswords(services.kafka, user, null);
       if (notice !== undefined) {
         const done = known === undefined ? 'nothing was deleted' : `deleted only the SCRAM passwords of ${user}`;
@@ -84,6 +86,7 @@ export function userRoutes(app: FastifyInstance): void {
       return {
         effects: [`${user} can no longer log in with ${listed(known.mechanisms)}.`],
         warnings: [
+          ...(lockOut === undefined ? [] : [lockOut]),
           'Connections that are open go on until they end or log in again.',
           ...(acls === 0
             ? []

@@ -4,6 +4,7 @@ import {
   type GroupMember,
   type KafkaClient,
   type PlannedOffset,
+  skippedBy,
   writeShareOffsets,
 } from '../../../client/index.ts';
 import type { Decoder } from '../../../decoding/index.ts';
@@ -37,6 +38,7 @@ export async function previewChange(
   return {
     effects: effectsOf(type, moved),
     warnings: warningsOf(moved, change),
+    ...(skippedBy(moved) > 0 ? { confirm: group } : {}),
     ...(members.length === 0 ? {} : { refusal: howToStop(group, type, members) }),
     command: commandsOf(node.facts, group, type, change, moved),
     changeCount: moved.length,
@@ -83,11 +85,14 @@ function effectsOf(type: string, moved: readonly PlannedOffset[]): string[] {
   const effects = [...Map.groupBy(moved, ({ topic }) => topic)].flatMap(([topic, all]) => {
     const place =
       all.length === 1 ? `${topic}-${all[0]!.partition}` : `${counted(all.length, 'partition')} of ${topic}`;
-    const [again, skipped] = [all.reduce(sumAgain, 0), all.reduce(sumSkipped, 0)];
+    const [again, skipped] = [all.reduce(sumAgain, 0), skippedBy(all)];
     const fresh = all.filter(({ before }) => before === null);
     return [
       ...(again > 0 ? [`${place}: ${counted(again, 'record')} ${again === 1 ? 'is' : 'are'} read again`] : []),
       ...(skipped > 0 ? [`${place}: ${counted(skipped, 'record')} ${skipped === 1 ? 'is' : 'are'} skipped`] : []),
+      ...(again + skipped + fresh.length === 0 && type !== 'share'
+        ? [`${place}: the offset moves past deleted records`]
+        : []),
       ...(fresh.length > 0
         ? [
             `${place}: ${counted(fresh.reduce(sumToRead, 0), 'record')} will be read; until now ${fresh.length === 1 ? 'it has' : 'they have'} no committed offset`,
@@ -101,12 +106,11 @@ function effectsOf(type: string, moved: readonly PlannedOffset[]): string[] {
 
 const sumAgain = (sum: number, { before, after }: PlannedOffset): number =>
   sum + Math.max(0, (before ?? after) - after);
-const sumSkipped = (sum: number, { before, after }: PlannedOffset): number =>
-  sum + Math.max(0, after - (before ?? after));
 const sumToRead = (sum: number, { endOffset, after }: PlannedOffset): number => sum + endOffset - after;
 
 function warningsOf(moved: readonly PlannedOffset[], { to, offset, timestampMs }: OffsetChange): string[] {
-  const warnings: string[] = [];
+  const skipped = skippedBy(moved);
+  const warnings = skipped > 0 ? [`The group moves forward, and will never read ${counted(skipped, 'record')}.`] : [];
   const cut = to === 'offset' ? moved.filter(({ after }) => after !== offset) : [];
   if (cut.length > 0)
     warnings.push(
@@ -148,6 +152,8 @@ function commandsOf(
     if (change.to === 'offset') return line(partitions, '--to-offset', change.offset!);
     if (change.to === 'time') return line(partitions, '--to-time', new Date(change.timestampMs!).toISOString());
     if (change.to === 'shift') return line(partitions, '--shift-by', change.by!);
+    if (change.to === 'back' && change.byMs! % 1_000 === 0)
+      return line(partitions, '--back-by', `${change.byMs! / 1_000}s`);
     return [...Map.groupBy(all, ({ after }) => after)].map(([after, same]) =>
       line(partitionRanges(same.map(({ partition }) => partition)), '--to-offset', after),
     );

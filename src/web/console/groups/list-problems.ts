@@ -18,7 +18,7 @@ export interface ListProblem {
   readonly problem: string | null;
   readonly problemKind: Finding['kind'] | null;
   readonly problemTone: Finding['tone'] | null;
-  /** See {@link Finding}. */
+  /** Whether the finding is urgent, or red on the group's page. */
   readonly isUrgent: boolean;
   /**
    * False for an active group with lag that was judged by state and offsets alone: beyond the limit, or after an error.
@@ -68,13 +68,13 @@ export class ListProblems {
       [...groups.values()].map(async (group) => {
         const found = await examined.get(group.id)?.findings;
         const findings = found ?? findingsAtAGlance(group.id, { ...group, takenMs }, emptied.get(group.id));
-        const first =
-          findings.find(({ isUrgent }) => isUrgent) ?? findings.find(({ summary }) => summary !== undefined);
+        const urgent = findings.find(({ isUrgent, tone }) => isUrgent === true || tone === 'bad');
+        const first = urgent ?? findings.find(({ summary }) => summary !== undefined);
         return {
           problem: first?.summary ?? null,
           problemKind: first?.kind ?? null,
           problemTone: first?.tone ?? null,
-          isUrgent: first?.isUrgent === true,
+          isUrgent: urgent !== undefined,
           isChecked: found !== undefined || !needsCheck.has(group),
         };
       }),

@@ -23,10 +23,11 @@ export interface OffsetChange {
   readonly topic?: string;
   /** Default: all partitions of the topic. */
   readonly partitions?: readonly number[];
-  readonly to: 'earliest' | 'latest' | 'offset' | 'time' | 'shift' | 'group';
+  readonly to: 'earliest' | 'latest' | 'offset' | 'time' | 'shift' | 'back' | 'group';
   readonly offset?: number;
   readonly timestampMs?: number;
   readonly by?: number;
+  readonly byMs?: number;
   readonly group?: string;
 }
 
@@ -37,7 +38,7 @@ export const offsetChangeSchema = {
   properties: {
     topic: { type: 'string', maxLength: 249, description: 'without it: all topics that the group reads' },
     partitions: { type: 'array', minItems: 1, maxItems: 100_000, items: { type: 'integer', minimum: 0 } },
-    to: { enum: ['earliest', 'latest', 'offset', 'time', 'shift', 'group'] },
+    to: { enum: ['earliest', 'latest', 'offset', 'time', 'shift', 'back', 'group'] },
     offset: { type: 'integer', minimum: 0, maximum: Number.MAX_SAFE_INTEGER, description: 'with to=offset' },
     timestampMs: { type: 'integer', minimum: 0, maximum: 8.64e15, description: 'with to=time: since 1970' },
     by: {
@@ -45,6 +46,12 @@ export const offsetChangeSchema = {
       minimum: Number.MIN_SAFE_INTEGER,
       maximum: Number.MAX_SAFE_INTEGER,
       description: 'with to=shift: forward, or back if negative',
+    },
+    byMs: {
+      type: 'integer',
+      minimum: 0,
+      maximum: 8.64e15,
+      description: 'with to=back: how long before the record that was read last',
     },
     group: { type: 'string', description: 'with to=group: whose offsets to copy' },
   },
@@ -54,6 +61,7 @@ const TARGET_OF_FIELD = [
   ['offset', 'offset'],
   ['timestampMs', 'time'],
   ['by', 'shift'],
+  ['byMs', 'back'],
   ['group', 'group'],
 ] as const;
 
@@ -79,7 +87,9 @@ export async function planChange(
   if (change.to === 'group') return copied(client, chosen, needed(change.group, 'group'), committed);
   // A partition without a commit has no offset to shift; the others can still move.
   const movable =
-    change.to === 'shift' && chosen.length > 1 ? chosen.filter((each) => committed.has(partitionKey(each))) : chosen;
+    (change.to === 'shift' || change.to === 'back') && chosen.length > 1
+      ? chosen.filter((each) => committed.has(partitionKey(each)))
+      : chosen;
   return planOffsets(client, movable, targetOf(change), committed);
 }
 
@@ -89,10 +99,11 @@ async function allOfTheirTopics(client: KafkaClient, known: readonly TopicPartit
   return names.flatMap((topic, at) => topics[at]!.partitions.map((_, partition) => ({ topic, partition })));
 }
 
-function targetOf({ to, offset, timestampMs, by }: OffsetChange): OffsetTarget {
+function targetOf({ to, offset, timestampMs, by, byMs }: OffsetChange): OffsetTarget {
   if (to === 'offset') return { to, offset: needed(offset, 'offset') };
   if (to === 'time') return { to, timestampMs: needed(timestampMs, 'timestampMs') };
   if (to === 'shift') return { to, by: needed(by, 'by') };
+  if (to === 'back') return { to, byMs: needed(byMs, 'byMs') };
   return { to: to === 'earliest' ? 'earliest' : 'latest' };
 }
 

@@ -1,4 +1,5 @@
 import { formatAddress, HttpError } from '../../../base/index.ts';
+import { logBytesOf } from '../../../client/index.ts';
 import type { MemberFacts, WebServices } from '../../api/index.ts';
 import { chronikCommand, counted, listed, type Preview, sized } from '../preview.ts';
 import { snapshotsOf } from '../snapshot/index.ts';
@@ -61,7 +62,7 @@ export async function removeNode(
     const others = members.length - 1;
     // Where every other node has a replica already, there is none to copy.
     const moved = held.filter(({ replicas }) => replicas.length <= others);
-    const bytes = moved.reduce((sum, { sizeBytes }) => sum + (sizeBytes ?? 0), 0);
+    const bytes = moved.reduce((sum, each) => sum + logBytesOf(each), 0);
     const lost = held.filter(({ replicas }) => replicas.length === 1 && state === 'fenced');
     const short = held.filter(({ replicas }) => replicas.length > others);
     const names = listed(lost.map(({ topic, partition }) => `${topic}-${partition}`));

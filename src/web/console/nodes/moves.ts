@@ -1,4 +1,5 @@
 import { HttpError } from '../../../base/index.ts';
+import { logBytesOf } from '../../../client/index.ts';
 import { ErrorCode } from '../../../protocol/index.ts';
 import type { WebServices } from '../../api/index.ts';
 import { chronikCommand, counted, type Preview, sized } from '../preview.ts';
@@ -82,7 +83,7 @@ function effectOf(
   const added = replicas.filter((id) => !found.replicas.includes(id));
   const removed = found.replicas.filter((id) => !replicas.includes(id));
   const parts = [
-    ...(added.length > 0 ? [`copies ${sized(found.sizeBytes ?? 0)} to node ${added.join(' and ')}`] : []),
+    ...(added.length > 0 ? [`copies ${sized(logBytesOf(found))} to node ${added.join(' and ')}`] : []),
     ...(removed.length > 0 ? [`deletes its copy on node ${removed.join(' and ')}`] : []),
     ...(replicas[0] === found.replicas[0] ? [] : [`prefers node ${replicas[0]} as its leader`]),
     ...(replicas.length === found.replicas.length

@@ -41,8 +41,8 @@ export function isAlone({ members }: ClusterFacts): boolean {
 }
 
 function diskOf(broker: BrokerSnapshot | undefined) {
-  const { diskBytes = null, diskFreeBytes = null, logBytes = null } = broker ?? {};
-  return { diskBytes, diskFreeBytes, logBytes };
+  const { diskBytes = null, diskFreeBytes = null, logBytes = null, indexBytes = null } = broker ?? {};
+  return { diskBytes, diskFreeBytes, logBytes, indexBytes };
 }
 
 function cut<Item extends { readonly topic: string }>(items: readonly Item[], isVisible: IsVisible) {

@@ -1,3 +1,4 @@
+import { logBytesOf, UNKNOWN_SIZE } from '../../../client/index.ts';
 import type { WebServices } from '../../api/index.ts';
 import { chronikCommand, counted, type Preview, sized } from '../preview.ts';
 import { snapshotsOf } from '../snapshot/index.ts';
@@ -32,7 +33,7 @@ export async function rebalance(
   if (plan.moves.length === 0) return { effects: [] };
   const { topics } = await snapshotsOf(services).latest();
   const bytes = plan.moves.reduce((sum, { topic, partition, from, to }) => {
-    const size = topics.get(topic)?.partitions.find((each) => each.partition === partition)?.sizeBytes ?? 0;
+    const size = logBytesOf(topics.get(topic)?.partitions.find((each) => each.partition === partition) ?? UNKNOWN_SIZE);
     return sum + size * to.filter((id) => !from.includes(id)).length;
   }, 0);
   const nodes = [...new Set([...plan.before.keys(), ...plan.after.keys()])].sort((a, b) => a - b);

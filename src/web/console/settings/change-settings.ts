@@ -1,12 +1,9 @@
 import { changeSettings } from '../../../client/index.ts';
+import { settingsImpact } from '../../../diagnosis/index.ts';
 import type { WebServices } from '../../api/index.ts';
 import { chronikCommand, type Preview, period, sized } from '../preview.ts';
-import { snapshotsOf } from '../snapshot/index.ts';
-import { findTopic } from '../topics/find-topic.ts';
-import { defaultImpact } from './default-impact.ts';
 import { listSettings, type ShownSetting } from './list-settings.ts';
 import { commandName, type ResourceQuery, spokenName, toResource } from './resources.ts';
-import { type Impact, NO_IMPACT, topicImpact } from './topic-impact.ts';
 
 /** New values by name; null restores the inherited value. */
 export type SettingChanges = Readonly<Record<string, string | null>>;
@@ -26,7 +23,7 @@ export async function previewSettings(
   if (effective.length === 0) return { effects: [] };
   await apply(services, query, Object.fromEntries(effective), true);
   const sentences = effective.map(([name, value]) => sentenceOf(known.get(name), name, value, query));
-  const impact = await impactOf(services, query, known, effective);
+  const impact = await settingsImpact(services.kafka, toResource(query), new Map(effective));
   const idle = effective.filter(([name]) => known.get(name)?.works === false).map(([name]) => name);
   const words = effective.map(([name, value]) => `${name}=${value ?? ''}`);
   return {
@@ -67,22 +64,4 @@ function spoken(name: string, value: string): string {
   if (!Number.isSafeInteger(number) || number < 1_000) return value;
   if (name.endsWith('.ms')) return `${value} (${period(number)})`;
   return name.endsWith('.bytes') ? `${value} (${sized(number)})` : value;
-}
-
-async function impactOf(
-  services: WebServices,
-  query: ResourceQuery,
-  known: ReadonlyMap<string, ShownSetting>,
-  changes: readonly (readonly [string, string | null])[],
-): Promise<Impact> {
-  if (query.type === 'broker') {
-    const { topics } = await snapshotsOf(services).renew();
-    return defaultImpact(services.kafka, [...topics.values()], query, new Map(changes));
-  }
-  if (query.type !== 'topic') return NO_IMPACT;
-  const { topic } = await findTopic(services.kafka, snapshotsOf(services), query.name);
-  const before = new Map([...known.values()].map(({ name, value }) => [name, value]));
-  const after = new Map(before);
-  for (const [name, value] of changes) after.set(name, value ?? known.get(name)?.inherited ?? null);
-  return topicImpact(services.kafka, topic, { before, after });
 }

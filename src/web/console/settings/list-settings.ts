@@ -1,4 +1,10 @@
-import { describeSettings, type KafkaClient, type Setting, settingSources } from '../../../client/index.ts';
+import {
+  describeSettings,
+  inMilliseconds,
+  type KafkaClient,
+  type Setting,
+  settingSources,
+} from '../../../client/index.ts';
 import { isSettingOfCluster, settableSettings, settingFacts } from '../../../config/index.ts';
 import { type ResourceQuery, resourceTypes, toResource } from './resources.ts';
 
@@ -76,15 +82,8 @@ function present(setting: Setting, { type, name: resourceName }: ResourceQuery, 
   };
 }
 
-/** Topics have their times in milliseconds, and brokers some of them in hours or minutes. */
-export function inMilliseconds(source: string, value: string | null, name: string): string | null {
-  const unitMs = source.endsWith('.hours') ? 3_600_000 : source.endsWith('.minutes') ? 60_000 : 1;
-  if (value === null || !name.endsWith('.ms') || unitMs === 1) return value;
-  return Number(value) < 0 ? '-1' : String(Number(value) * unitMs);
-}
-
 /** Kafka's ConfigSource code for a value set on this resource. */
-export function ownSource(type: ResourceQuery['type'], name: string): number {
+function ownSource(type: ResourceQuery['type'], name: string): number {
   if (type === 'broker') return name === '' ? 3 : 2;
   return { topic: 1, group: 8, logger: 6, 'client-metrics': 7 }[type];
 }

@@ -1,6 +1,11 @@
-import { AclOperation } from '../../../api/index.ts';
-import { EARLIEST, type KafkaClient, LATEST } from '../../../client/index.ts';
-import { describeClusterApi } from '../../../protocol/generated/describe-cluster.ts';
+import {
+  EARLIEST,
+  type KafkaClient,
+  LATEST,
+  maySeeSizes,
+  type PartitionSize,
+  sizeOfReplica,
+} from '../../../client/index.ts';
 import { describeLogDirsApi } from '../../../protocol/generated/describe-log-dirs.ts';
 import { listOffsetsApi } from '../../../protocol/generated/list-offsets.ts';
 import type { MetadataResponse, MetadataResponseBroker } from '../../../protocol/generated/metadata.ts';
@@ -56,30 +61,23 @@ export async function startsAndEnds(
 }
 
 export interface Disks {
-  /** The size of each partition on its leader. */
-  readonly sizes: ByPartition;
-  /** The part of each partition in the object store, as its leader reports it. */
-  readonly remote: ReadonlyMap<string, readonly (RemotePart | undefined)[]>;
+  /** By topic and partition, as the leader reports them. */
+  readonly sizes: ReadonlyMap<string, readonly (PartitionSize | undefined)[]>;
   readonly byNode: ReadonlyMap<number, Disk>;
   /** Ids of the brokers that did not respond. */
   readonly silent: readonly number[];
-}
-
-export interface RemotePart {
-  readonly sizeBytes: number;
-  readonly localStartOffset: number;
 }
 
 interface Disk {
   readonly totalBytes: number;
   readonly freeBytes: number;
   readonly logBytes: number;
+  readonly indexBytes: number;
 }
 
 /** Reads the disk usage of the logs, with two requests to each broker. */
 export async function diskUse(client: KafkaClient, { brokers, topics }: MetadataResponse): Promise<Disks> {
-  const sizes = new Map<string, number[]>();
-  const remote = new Map<string, RemotePart[]>();
+  const sizes = new Map<string, PartitionSize[]>();
   const byNode = new Map<number, Disk>();
   const leaders = new Map(
     topics.map(({ name, partitions }) => {
@@ -90,31 +88,26 @@ export async function diskUse(client: KafkaClient, { brokers, topics }: Metadata
   );
   const silent = await eachBroker(brokers, async (broker) => {
     const connection = await client.broker(broker);
-    // Check the permission first: a denial would add a line to the audit log at each page refresh.
-    const rights = await connection.ask(describeClusterApi, { includeClusterAuthorizedOperations: true });
-    if ((rights.clusterAuthorizedOperations & (1 << AclOperation.Describe)) === 0) return;
+    if (!(await maySeeSizes(connection))) return;
     const { results } = await connection.ask(describeLogDirsApi, { topics: null });
-    let logBytes = 0;
+    let [logBytes, indexBytes] = [0, 0];
     for (const { name, partitions } of results.flatMap((folder) => folder.topics)) {
       const ids = leaders.get(name);
       const ofTopic = sizes.get(name) ?? [];
       sizes.set(name, ofTopic);
-      for (const { partitionIndex, partitionSize, isFutureKey, remoteSize, localStartOffset } of partitions) {
-        logBytes += partitionSize;
-        if (isFutureKey || ids?.[partitionIndex] !== broker.nodeId) continue;
-        ofTopic[partitionIndex] = partitionSize;
-        if (remoteSize < 0) continue;
-        const parts = remote.get(name) ?? [];
-        remote.set(name, parts);
-        parts[partitionIndex] = { sizeBytes: remoteSize, localStartOffset };
+      for (const each of partitions) {
+        logBytes += each.partitionSize;
+        indexBytes += Math.max(0, each.indexSize);
+        if (!each.isFutureKey && ids?.[each.partitionIndex] === broker.nodeId)
+          ofTopic[each.partitionIndex] = sizeOfReplica(each);
       }
     }
     // Folders of one disk would count it several times; a Chronik node has one folder.
     const totalBytes = Math.max(-1, ...results.map((folder) => folder.totalBytes));
     const freeBytes = Math.max(-1, ...results.map((folder) => folder.usableBytes));
-    byNode.set(broker.nodeId, { totalBytes, freeBytes, logBytes });
+    byNode.set(broker.nodeId, { totalBytes, freeBytes, logBytes, indexBytes });
   });
-  return { sizes, remote, byNode, silent };
+  return { sizes, byNode, silent };
 }
 
 /** Asks all brokers at once. Resolves with the ids of those that have failed, and whose part is therefore missing. */

@@ -1,5 +1,5 @@
 import { counted, listed } from '../../../base/index.ts';
-import { CONSUMER_OFFSETS, type KafkaClient } from '../../../client/index.ts';
+import { CONSUMER_OFFSETS, type KafkaClient, logBytesOf, totalSize, UNKNOWN_SIZE } from '../../../client/index.ts';
 import type { MetadataResponse, MetadataResponseTopic } from '../../../protocol/generated/metadata.ts';
 import { totalLagOf } from '../../../protocol/index.ts';
 import { groupSnapshots } from './groups.ts';
@@ -69,17 +69,15 @@ function topicSnapshot(
   { name, topicId, isInternal, partitions }: MetadataResponseTopic,
   starts: ByPartition,
   ends: ByPartition,
-  { sizes, remote }: Disks,
+  { sizes }: Disks,
 ): TopicSnapshot {
-  const [topicStarts, topicEnds, topicSizes] = [starts, ends, sizes].map((each) => each.get(name!));
-  const topicRemote = remote.get(name!);
-  let [records, sizeBytes, remoteSizeBytes, underReplicated, leaderless] = [0, 0, 0, 0, 0];
+  const [topicStarts, topicEnds, topicSizes = []] = [starts.get(name!), ends.get(name!), sizes.get(name!)];
+  const { sizeBytes, indexSizeBytes, remoteSizeBytes } = totalSize(topicSizes);
+  let [records, underReplicated, leaderless] = [0, 0, 0];
   const snapshots = partitions.map((each): PartitionSnapshot => {
     const at = each.partitionIndex;
     const [startOffset, endOffset] = [topicStarts?.[at] ?? null, topicEnds?.[at] ?? null];
     if (startOffset !== null && endOffset !== null) records += Math.max(0, endOffset - startOffset);
-    sizeBytes += topicSizes?.[at] ?? 0;
-    remoteSizeBytes += topicRemote?.[at]?.sizeBytes ?? 0;
     if (each.leaderId < 0) leaderless++;
     else if (each.isrNodes.length < each.replicaNodes.length) underReplicated++;
     return {
@@ -90,9 +88,7 @@ function topicSnapshot(
       isr: each.isrNodes,
       startOffset,
       endOffset,
-      sizeBytes: topicSizes?.[at] ?? null,
-      remoteSizeBytes: topicRemote?.[at]?.sizeBytes ?? null,
-      localStartOffset: topicRemote?.[at]?.localStartOffset ?? null,
+      ...(topicSizes[at] ?? UNKNOWN_SIZE),
     };
   });
   snapshots.sort((a, b) => a.partition - b.partition);
@@ -103,8 +99,9 @@ function topicSnapshot(
     partitions: snapshots,
     unmeasured: snapshots.filter(({ startOffset, endOffset }) => startOffset === null || endOffset === null).length,
     records,
-    sizeBytes,
-    remoteSizeBytes: topicRemote === undefined ? null : remoteSizeBytes,
+    sizeBytes: sizeBytes ?? 0,
+    indexSizeBytes,
+    remoteSizeBytes,
     underReplicated,
     leaderless,
   };
@@ -123,6 +120,7 @@ function brokerSnapshots({ brokers }: MetadataResponse, { byNode }: Disks): Brok
         diskBytes: known(disk?.totalBytes),
         diskFreeBytes: known(disk?.freeBytes),
         logBytes: known(disk?.logBytes),
+        indexBytes: known(disk?.indexBytes),
       };
     })
     .sort((a, b) => a.nodeId - b.nodeId);
@@ -172,7 +170,7 @@ function recordSizes(
     for (const [at, now] of topic.partitions.entries()) {
       const then = earlier.partitions[at];
       if (then?.sizeBytes == null || then.endOffset === null || then.leader !== now.leader) continue;
-      const [moreBytes, moreRecords] = [(now.sizeBytes ?? 0) - then.sizeBytes, (now.endOffset ?? 0) - then.endOffset];
+      const [moreBytes, moreRecords] = [logBytesOf(now) - logBytesOf(then), (now.endOffset ?? 0) - then.endOffset];
       if (moreBytes <= 0 || moreRecords <= 0) continue;
       bytes += moreBytes;
       records += moreRecords;

@@ -12,8 +12,10 @@ export interface PartitionSnapshot {
   /** Offsets are null while the partition has no leader. */
   readonly startOffset: number | null;
   readonly endOffset: number | null;
-  /** Size on the leader's disk; null if no broker reports it. */
+  /** Size on the leader's disk, with the index; null if no broker reports it. */
   readonly sizeBytes: number | null;
+  /** The part of it that is search index and vectors. */
+  readonly indexSizeBytes: number | null;
   /** Size in the object store; null without a store. */
   readonly remoteSizeBytes: number | null;
   /** The first offset on the disk of the leader; null without an object store. */
@@ -30,6 +32,7 @@ export interface TopicSnapshot {
   /** Sum of end offset minus start offset. A compacted topic has fewer records. */
   readonly records: number;
   readonly sizeBytes: number;
+  readonly indexSizeBytes: number | null;
   /** Size in the object store; null if the store has none of the topic. */
   readonly remoteSizeBytes: number | null;
   readonly underReplicated: number;
@@ -54,6 +57,8 @@ export interface BrokerSnapshot {
   readonly diskFreeBytes: number | null;
   /** Total size of the broker's replicas. */
   readonly logBytes: number | null;
+  /** Total size of their search indexes and vectors. */
+  readonly indexBytes: number | null;
 }
 
 /** A cluster at one moment. */

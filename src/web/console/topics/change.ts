@@ -47,7 +47,8 @@ export async function deleteTopic(services: WebServices, found: FoundTopic, isDr
 function contentsText(topic: TopicSnapshot): string {
   const { records, sizeBytes } = contentsOf([topic]);
   if (records.value === null) return 'an unknown number of records';
-  const size = sizeBytes.isComplete ? ` (${sized(topic.sizeBytes)})` : '';
+  const inStore = topic.remoteSizeBytes ? ` on disk, ${sized(topic.remoteSizeBytes)} in the object store` : '';
+  const size = sizeBytes.isComplete ? ` (${sized(topic.sizeBytes)}${inStore})` : '';
   return `${records.isComplete ? '' : 'at least '}${counted(records.value, 'record')}${size}`;
 }
 

@@ -1,7 +1,7 @@
 import { createTopics, type NewTopic, topicRefusal } from '../../../client/index.ts';
+import { idleRetentions } from '../../../diagnosis/index.ts';
 import type { WebServices } from '../../api/index.ts';
 import { chronikCommand, counted, type Preview } from '../preview.ts';
-import { idleRetentions } from '../settings/topic-impact.ts';
 
 export interface CreateBody {
   readonly name: string;

@@ -7,14 +7,13 @@ const KEPT_MAX = 50_000;
 
 interface Known {
   readonly end: number;
+  /** When all partitions were last seen with this end, so that any later record was written after it; else 0. */
+  seenMs: number;
   /** Null for an empty topic. */
   readonly lastMs: number | null;
 }
 
-/**
- * Tracks when topics were last written. The newest record's timestamp is requested once; later writes are inferred from
- * growing offsets, with the precision of the snapshot interval.
- */
+/** The timestamp of each topic's newest record. It is requested again whenever the topic has grown. */
 export class LastWrites {
   readonly #client: KafkaClient;
   readonly #known = new Map<string, Known>();
@@ -26,18 +25,19 @@ export class LastWrites {
   /** Returns the times by topic name, omitting topics whose leaders do not respond. */
   async of(topics: readonly TopicSnapshot[], snapshot: ClusterSnapshot): Promise<ReadonlyMap<string, number | null>> {
     if (this.#known.size > KEPT_MAX) this.#known.clear();
-    const missing: TopicSnapshot[] = [];
-    for (const topic of topics) {
-      const [key, end] = [keyOf(topic), endOf(topic)];
-      const known = this.#known.get(key);
-      if (known === undefined) missing.push(topic);
-      else if (end > known.end) this.#known.set(key, { end, lastMs: snapshot.takenMs });
-    }
+    const missing = topics.filter((topic) => endOf(topic) > (this.#known.get(keyOf(topic))?.end ?? -1));
     const written = missing.filter(({ records }) => records > 0);
     const newest = written.length === 0 ? new Map<string, number>() : await this.#newestOf(written, snapshot);
     for (const topic of missing) {
       const lastMs = topic.records + topic.unmeasured === 0 ? null : newest.get(topic.name);
-      if (lastMs !== undefined) this.#known.set(keyOf(topic), { end: endOf(topic), lastMs });
+      if (lastMs === undefined) continue;
+      // Producers may give their records older timestamps.
+      const seenMs = this.#known.get(keyOf(topic))?.seenMs ?? 0;
+      this.#known.set(keyOf(topic), { end: endOf(topic), seenMs: 0, lastMs: lastMs && Math.max(lastMs, seenMs) });
+    }
+    for (const topic of topics) {
+      const known = this.#known.get(keyOf(topic));
+      if (known?.end === endOf(topic) && topic.unmeasured === 0) known.seenMs = snapshot.takenMs;
     }
     return new Map(
       topics.flatMap((topic) => {

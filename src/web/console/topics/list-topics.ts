@@ -1,3 +1,4 @@
+import { logBytesOf } from '../../../client/index.ts';
 import { cutList, type ListQuery, type SortColumns } from '../list.ts';
 import { type ClusterSnapshot, contentsOf, countOf, figuresOf, type TopicSnapshot } from '../snapshot/index.ts';
 import type { LastWrites } from './last-writes.ts';
@@ -83,6 +84,8 @@ export function summaryOf(topic: TopicSnapshot, snapshot: ClusterSnapshot) {
         isComplete: hasAllGroups && (readers.length === 0 || records.isComplete),
       },
     }),
+    /** The part of `sizeBytes` that is search index and vectors. */
+    indexSizeBytes: topic.indexSizeBytes,
     /** The group with the highest lag. */
     lagGroup: readers[0]?.group ?? null,
     underReplicated: topic.underReplicated,
@@ -106,7 +109,7 @@ function bytesPerSecond(topic: TopicSnapshot, snapshot: ClusterSnapshot): number
   const recordBytes = snapshot.recordBytes.get(topic.name);
   if (recordBytes !== undefined) return rate * recordBytes;
   // Use the larger of the local and remote sizes, because the two parts may overlap by any amount.
-  const sizeBytes = Math.max(topic.sizeBytes, topic.remoteSizeBytes ?? 0);
+  const sizeBytes = Math.max(logBytesOf(topic), topic.remoteSizeBytes ?? 0);
   return topic.records === 0 || !hasSize(topic) ? undefined : (rate * sizeBytes) / topic.records;
 }
 

@@ -1,4 +1,4 @@
-import type { KafkaClient } from '../../../client/index.ts';
+import { type KafkaClient, sizeOfReplica } from '../../../client/index.ts';
 import { describeLogDirsApi } from '../../../protocol/generated/describe-log-dirs.ts';
 import { listOffsetsApi } from '../../../protocol/generated/list-offsets.ts';
 import { ErrorCode } from '../../../protocol/index.ts';
@@ -74,6 +74,6 @@ async function askNode(
         .filter(({ errorCode }) => errorCode === ErrorCode.NONE)
         .map(({ partitionIndex, offset }) => [partitionIndex, offset]),
     ),
-    sizes: new Map(logs.map(({ partitionIndex, partitionSize }) => [partitionIndex, partitionSize])),
+    sizes: new Map(logs.map((each) => [each.partitionIndex, sizeOfReplica(each).sizeBytes])),
   };
 }

@@ -9,8 +9,10 @@ import {
   type ListedGroup,
   offsetsAt,
   partitionKey,
+  partitionSizes,
   ResourceType,
   type TopicPartition,
+  UNKNOWN_SIZE,
 } from '../../../client/index.ts';
 import { describeConfigsApi } from '../../../protocol/generated/describe-configs.ts';
 import { lagOf } from '../../../protocol/index.ts';
@@ -29,6 +31,7 @@ interface MetadataTable {
 
 /** Maximum number of groups queried concurrently. */
 const GROUPS_AT_ONCE = 16;
+const SIZE_COLUMNS = { size_bytes: 'BIGINT', index_size_bytes: 'BIGINT', remote_size_bytes: 'BIGINT' };
 const SOURCES = ['', 'topic', 'broker', 'all brokers', 'file or flag', 'default'];
 
 /** Tables about the cluster itself, in the schema `chronik`. Read when a query names them. */
@@ -41,6 +44,7 @@ const metadataTables: Readonly<Record<(typeof METADATA_TABLES)[number], Metadata
       internal: 'BOOLEAN',
       records: 'BIGINT',
       current_table: 'VARCHAR',
+      ...SIZE_COLUMNS,
     },
     async read(kafka) {
       const partitions = await readPartitions(kafka);
@@ -49,15 +53,21 @@ const metadataTables: Readonly<Record<(typeof METADATA_TABLES)[number], Metadata
         kafka,
         topics.flatMap(({ name, isInternal }) => (isInternal ? [] : name!)),
       );
-      const records = new Map<string, number>();
-      for (const { topic, records: count } of partitions) records.set(topic, (records.get(topic) ?? 0) + (count ?? 0));
-      for (const { topic, records: count } of partitions) if (count === null) records.delete(topic);
+      const byTopic = Map.groupBy(partitions, ({ topic }) => topic);
+      /** Null unless all partitions have the figure. */
+      const total = (topic: string | null, column: string): number | null =>
+        byTopic
+          .get(topic ?? '')
+          ?.reduce<number | null>(
+            (sum, row) => (sum === null || row[column] === null ? null : sum + Number(row[column])),
+            0,
+          ) ?? null;
       return topics.map(({ name, isInternal, partitions }) => ({
         topic: name,
         partitions: partitions.length,
         replicas: partitions[0]?.replicaNodes.length ?? 0,
         internal: isInternal,
-        records: records.get(name ?? '') ?? null,
+        ...Object.fromEntries(['records', ...Object.keys(SIZE_COLUMNS)].map((column) => [column, total(name, column)])),
         // Every topic has this table, but only a compacted one is likely to need it.
         current_table: compacted.has(name!) ? `${name}__current` : null,
       }));
@@ -74,6 +84,7 @@ const metadataTables: Readonly<Record<(typeof METADATA_TABLES)[number], Metadata
       start_offset: 'BIGINT',
       end_offset: 'BIGINT',
       records: 'BIGINT',
+      ...SIZE_COLUMNS,
     },
     read: readPartitions,
   },
@@ -189,16 +200,18 @@ function fill(name: string, shape: string): string {
   return `create or replace table chronik.${name} as select unnest(from_json($1::varchar, '${shape}'), recursive := true)`;
 }
 
-async function readPartitions(kafka: KafkaClient): Promise<(Row & { topic: string; records: number | null })[]> {
+async function readPartitions(kafka: KafkaClient): Promise<(Row & { topic: string })[]> {
   const { topics } = await kafka.metadata(null);
   const partitions = topics.flatMap(({ name, partitions }) =>
     partitions.map((each) => ({ topic: name ?? '', partition: each.partitionIndex, each })),
   );
   const [starts, ends] = await Promise.all([EARLIEST, LATEST].map((at) => offsetsAt(kafka, partitions, at)));
+  const sizes = await partitionSizes(kafka, partitions);
   return partitions.map(({ topic, partition, each }) => {
     const key = partitionKey({ topic, partition });
     const start = numberOf(starts!.get(key));
     const end = numberOf(ends!.get(key));
+    const size = sizes.get(key) ?? UNKNOWN_SIZE;
     return {
       topic,
       partition,
@@ -209,6 +222,10 @@ async function readPartitions(kafka: KafkaClient): Promise<(Row & { topic: strin
       start_offset: start,
       end_offset: end,
       records: start === null || end === null ? null : end - start,
+      size_bytes: size.sizeBytes,
+      index_size_bytes: size.indexSizeBytes,
+      // A partition has no part in the store until its first upload.
+      remote_size_bytes: size.sizeBytes === null ? null : (size.remoteSizeBytes ?? 0),
     };
   });
 }

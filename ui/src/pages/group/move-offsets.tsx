@@ -11,12 +11,13 @@ import {
 import { formatCount } from '../../format.ts';
 import { useLoad } from '../../load.ts';
 import { href } from '../../navigation.ts';
+import { PARTITIONS_ERROR, partitionList } from '../../partition-list.ts';
 import { timeZone } from '../../preferences.ts';
 import { withQuery } from '../../request.ts';
 import { readAmount } from '../../units.ts';
 import type { GroupDetails, GroupsAnswer, Place } from './types.ts';
 
-type Target = 'earliest' | 'latest' | 'offset' | 'time' | 'ago' | 'shift' | 'group';
+type Target = 'earliest' | 'latest' | 'offset' | 'time' | 'ago' | 'back' | 'shift' | 'group';
 
 /** The form's initial values. */
 export interface Move {
@@ -48,7 +49,8 @@ const TARGETS: readonly (readonly [Target, string])[] = [
   ['latest', 'The end'],
   ['offset', 'An offset'],
   ['time', 'A time'],
-  ['ago', 'Some time ago'],
+  ['ago', 'Some time before now'],
+  ['back', 'Some time before its position'],
   ['shift', 'A relative offset'],
   ['group', "Another group's offsets"],
 ];
@@ -135,7 +137,7 @@ export function MoveOffsets({ group, start, onClose, onDone }: MoveProps) {
             value={partitions}
             onInput={setPartitions}
             placeholder="all, or 0,2,5-7"
-            error={chosen === 'bad' ? 'Numbers such as 0,2,5-7' : undefined}
+            error={chosen === 'bad' ? PARTITIONS_ERROR : undefined}
           />
         )}
         {fields}
@@ -151,8 +153,9 @@ function useTarget(group: GroupDetails, topic: string, start: Move) {
   const [by, setBy] = useState(String(start.by ?? '-1'));
   const [time, setTime] = useState('');
   const [ago, setAgo] = useState('10 min');
+  const byMs = Number(readAmount(ago, 'ms').value);
   // Fixed when it is typed, so that the change is the one that the preview shows.
-  const agoMs = useMemo(() => Date.now() - Number(readAmount(ago, 'ms').value), [ago, to]);
+  const agoMs = useMemo(() => Date.now() - byMs, [ago, to]);
   const hasUnit = /[a-z]/i.test(ago);
   const [source, setSource] = useState('');
   const readers = withQuery('_api/groups', { topic, sort: 'group', limit: 1_000 });
@@ -165,6 +168,7 @@ function useTarget(group: GroupDetails, topic: string, start: Move) {
     offset: /^\d+$/.test(offset.trim()) ? { offset: Number(offset) } : undefined,
     time: Number.isNaN(timestampMs) ? undefined : { timestampMs },
     ago: hasUnit && agoMs >= 0 ? { to: 'time', timestampMs: agoMs } : undefined,
+    back: hasUnit && byMs >= 0 ? { byMs } : undefined,
     shift: /^[+-]?\d+$/.test(by.trim()) ? { by: Number(by) } : undefined,
     group: source === '' ? undefined : { group: source },
   };
@@ -180,9 +184,9 @@ function useTarget(group: GroupDetails, topic: string, start: Move) {
           error={offset !== '' && value === undefined ? 'Enter a whole number from 0 on.' : undefined}
         />
       )}
-      {to === 'ago' && (
+      {(to === 'ago' || to === 'back') && (
         <AmountField
-          label="How long ago"
+          label="How long before"
           unit="ms"
           value={ago}
           onInput={setAgo}
@@ -204,7 +208,7 @@ function useTarget(group: GroupDetails, topic: string, start: Move) {
           onInput={setBy}
           error={
             value === undefined
-              ? 'Enter a number of records, such as -100. For a duration, choose "Some time ago".'
+              ? 'Enter a number of records, such as -100. For a duration, choose "Some time before its position".'
               : undefined
           }
         />
@@ -239,17 +243,4 @@ function Changes({ preview: { changes, changeCount } }: { preview: OffsetsPrevie
       {changeCount > changes.length && <p class="hint">And {formatCount(changeCount - changes.length)} more.</p>}
     </>
   );
-}
-
-/** Parses `0,2,5-7`; undefined means all partitions. */
-function partitionList(text: string): number[] | undefined | 'bad' {
-  if (text.trim() === '') return undefined;
-  const partitions: number[] = [];
-  for (const part of text.split(',')) {
-    const match = /^(\d{1,6})(?:\s*-\s*(\d{1,6}))?$/.exec(part.trim());
-    if (match === null) return 'bad';
-    const first = Number(match[1]);
-    for (let each = first; each <= Number(match[2] ?? first); each++) partitions.push(each);
-  }
-  return partitions.length === 0 ? 'bad' : partitions;
 }

@@ -18,3 +18,7 @@ export function Disk({ member: { diskBytes, diskFreeBytes } }: { member: Member 
     </span>
   );
 }
+
+export function topicBytesOf({ logBytes, indexBytes }: Member): number | null {
+  return logBytes === null ? null : logBytes + (indexBytes ?? 0);
+}

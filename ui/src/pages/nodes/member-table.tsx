@@ -1,7 +1,7 @@
 import { Badge, type Column, Table } from '../../components/index.ts';
 import { formatBytes, formatCount, formatDuration } from '../../format.ts';
 import { href } from '../../navigation.ts';
-import { Disk } from './disk.tsx';
+import { Disk, topicBytesOf } from './disk.tsx';
 import type { Member } from './types.ts';
 
 const columns: readonly Column<Member>[] = [
@@ -40,13 +40,13 @@ const columns: readonly Column<Member>[] = [
     cell: (row) => (row.lagEntriesMax ? `${formatCount(row.lagEntriesMax)}, ${formatDuration(row.lagMsMax)}` : '0'),
   },
   {
-    title: 'Logs',
-    hint: 'The records of its replicas. Disk also counts search indexes and the write-ahead log.',
+    title: 'Topics',
+    hint: 'The logs and search indexes of its replicas. Disk also counts the write-ahead log and other files.',
     isNumber: true,
     isMinor: true,
     sort: 'data',
-    value: (row) => row.logBytes,
-    cell: (row) => formatBytes(row.logBytes),
+    value: topicBytesOf,
+    cell: (row) => formatBytes(topicBytesOf(row)),
   },
   { title: 'Disk', cell: (row) => <Disk member={row} /> },
   { title: 'Rack', isMinor: true, cell: (row) => row.rack ?? '' },

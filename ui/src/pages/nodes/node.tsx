@@ -82,6 +82,7 @@ export function Node({ nodeId }: { nodeId: number }) {
               ['Leads', formatCount(member.partitionsLed)],
               ['Replicas', formatCount(member.partitions)],
               ['Logs', formatBytes(member.logBytes)],
+              ['Search indexes', formatBytes(member.indexBytes)],
               ['Disk', <Disk key="disk" member={member} />],
               ...(member.rack === null ? [] : [['Rack', member.rack] as const]),
             ]}

@@ -14,6 +14,7 @@ interface Topic {
   readonly name: string;
   readonly messagesPerSecond: number | null;
   readonly sizeBytes: number | null;
+  readonly remoteSizeBytes: number | null;
   readonly incomplete: readonly string[];
 }
 
@@ -25,7 +26,12 @@ const topicColumns: readonly Column<Topic>[] = [
       formatTotal(topic, 'messagesPerSecond', (rate) => (rate === null ? 'measuring…' : formatRate(rate))),
     isNumber: true,
   },
-  { title: 'On disk', cell: (topic) => formatTotal(topic, 'sizeBytes', formatBytes), isNumber: true },
+  {
+    title: 'On disk',
+    cell: (topic) =>
+      `${formatTotal(topic, 'sizeBytes', formatBytes)}${topic.remoteSizeBytes ? `, ${formatTotal(topic, 'remoteSizeBytes', formatBytes)} in store` : ''}`,
+    isNumber: true,
+  },
 ];
 
 /** The busiest topics or, without traffic, those with the newest records. */

@@ -2,6 +2,7 @@ import { useState } from 'preact/hooks';
 import { ChangeDialog, Field, Menu, Select } from '../../components/index.ts';
 import { useLoad } from '../../load.ts';
 import { go } from '../../navigation.ts';
+import { PARTITIONS_ERROR, partitionList } from '../../partition-list.ts';
 import { timeZone } from '../../preferences.ts';
 import { withQuery } from '../../request.ts';
 import type { Setting } from '../settings/types.ts';
@@ -126,14 +127,15 @@ function DeleteRecords({ name, ...events }: ActionProps) {
     offset: { beforeOffset: Number(offset) },
     all: { all: true },
   }[limit];
-  const isComplete = limit === 'all' || (limit === 'time' ? time !== '' : /^\d+$/.test(offset));
+  const partitions = partitionList(partition);
+  const hasLimit = limit === 'all' || (limit === 'time' ? time !== '' : /^\d+$/.test(offset));
   return (
     <ChangeDialog
       title={`Delete records of ${name}`}
       method="POST"
       path={`${pathOf(name)}/delete-records`}
-      body={{ ...before, ...(partition === '' ? {} : { partitions: [Number(partition)] }) }}
-      isComplete={isComplete}
+      body={{ ...before, partitions }}
+      isComplete={hasLimit && partitions !== 'bad'}
       action="Delete records"
       isDangerous
       done="Deleted the records"
@@ -147,11 +149,11 @@ function DeleteRecords({ name, ...events }: ActionProps) {
         <Field label="Before offset" type="number" value={offset} onInput={setOffset} error={notWhole(offset)} />
       )}
       <Field
-        label="Only in partition"
-        type="number"
+        label="Only in partitions"
+        error={partitions === 'bad' ? PARTITIONS_ERROR : undefined}
         value={partition}
         onInput={setPartition}
-        placeholder="all partitions"
+        placeholder="all, or 0,2,5-7"
       />
     </ChangeDialog>
   );

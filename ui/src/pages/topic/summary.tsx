@@ -32,6 +32,7 @@ export function Summary({ name, topic: { data } }: { name: string; topic: Loaded
           ['Records', formatTotal(data, 'records')],
           ['Last record', <Age key="last" ms={data?.lastWriteMs} />],
           ['On disk', <SizeOnDisk key="size" topic={data} />],
+          ...(data?.indexSizeBytes ? [['Of it index', formatBytes(data.indexSizeBytes)] as const] : []),
           ...(data?.remoteSizeBytes == null
             ? []
             : [['In store', formatTotal(data, 'remoteSizeBytes', formatBytes)] as const]),

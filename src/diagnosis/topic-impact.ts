@@ -1,7 +1,8 @@
-import { type KafkaClient, planRecordDeletion } from '../../../client/index.ts';
-import { isTrue } from '../../../config/index.ts';
-import { counted, period, sized } from '../preview.ts';
-import type { TopicSnapshot } from '../snapshot/index.ts';
+import { bytesText, counted, period } from '../base/index.ts';
+import { type KafkaClient, logBytesOf, partitionSizes, planRecordDeletion } from '../client/index.ts';
+import { isTrue } from '../config/index.ts';
+import type { MetadataResponseTopic } from '../protocol/generated/metadata.ts';
+import { keylessSentence } from './keyless-records.ts';
 
 /** The values of a topic before and after a change, by name. */
 export interface Values {
@@ -18,19 +19,24 @@ export interface Impact {
 
 export const NO_IMPACT: Impact = { effects: [], warnings: [], losesRecords: false };
 
-/** What a change of settings means for the records of a topic. */
-export async function topicImpact(client: KafkaClient, topic: TopicSnapshot, values: Values): Promise<Impact> {
+/** What a change of settings means for the records of a topic. Reads up to about `readBytes` of them. */
+export async function topicImpact(
+  client: KafkaClient,
+  topic: MetadataResponseTopic,
+  values: Values,
+  readBytes: number,
+): Promise<Impact> {
   const { before, after } = values;
   const effects: string[] = [];
   const warnings: string[] = [];
   const changes = (name: string): boolean => before.get(name) !== after.get(name);
   const policy = after.get('cleanup.policy') ?? 'delete';
   const deletes = policy.includes('delete');
+  const partitions = topic.partitions.map(({ partitionIndex: partition }) => ({ topic: topic.name!, partition }));
   let losesRecords = false;
 
   const retentionMs = numberOf(after, 'retention.ms');
   if (deletes && (changes('retention.ms') || changes('cleanup.policy')) && retentionMs >= 0) {
-    const partitions = topic.partitions.map(({ partition }) => ({ topic: topic.name, partition }));
     const plan = await planRecordDeletion(client, partitions, { timestampMs: Date.now() - retentionMs });
     const records = plan.reduce((sum, each) => sum + each.records, 0);
     if (records > 0) {
@@ -43,17 +49,30 @@ export async function topicImpact(client: KafkaClient, topic: TopicSnapshot, val
   }
   const retentionBytes = numberOf(after, 'retention.bytes');
   if (deletes && (changes('retention.bytes') || changes('cleanup.policy')) && retentionBytes >= 0) {
-    const over = topic.partitions.map(({ sizeBytes }) => Math.max(0, (sizeBytes ?? 0) - retentionBytes));
+    const sizes = [...(await partitionSizes(client, partitions)).values()];
+    // The disk and the object store overlap by an unknown amount.
+    const over = sizes.map((size) =>
+      Math.max(0, Math.max(logBytesOf(size), size.remoteSizeBytes ?? 0) - retentionBytes),
+    );
+    if (sizes.length < partitions.length) {
+      losesRecords = true;
+      effects.push(
+        `Each partition will lose its oldest records beyond ${bytesText(retentionBytes)}. Their sizes cannot be read.`,
+      );
+    }
     const bytes = over.reduce((sum, each) => sum + each, 0);
     if (bytes > 0) {
       losesRecords = true;
       const count = over.filter((each) => each > 0).length;
-      effects.push(`The oldest ${sized(bytes)} in ${counted(count, 'partition')} will be deleted.`);
+      effects.push(`The oldest ${bytesText(bytes)} in ${counted(count, 'partition')} will be deleted.`);
     }
   }
   if (changes('cleanup.policy') && policy.includes('compact') && !before.get('cleanup.policy')?.includes('compact')) {
-    losesRecords ||= topic.records + topic.unmeasured > 0;
+    const ranges = (await planRecordDeletion(client, partitions, 'all')).filter(({ records }) => records > 0);
+    const keyless = await keylessSentence(client, ranges, readBytes);
+    losesRecords ||= ranges.length > 0;
     effects.push('Of records with the same key, only the newest will stay.');
+    if (keyless !== undefined) warnings.push(keyless);
     warnings.push('Records without a key are refused from then on.');
   }
   warnings.push(...idleRetentions(policy, [...after.keys()].filter(changes)));
@@ -64,7 +83,7 @@ export async function topicImpact(client: KafkaClient, topic: TopicSnapshot, val
         : 'The index is deleted. Searches and SQL still work, but read the whole topic.',
     );
   const needed = numberOf(after, 'min.insync.replicas');
-  const short = topic.partitions.filter(({ isr }) => isr.length < needed).length;
+  const short = topic.partitions.filter(({ isrNodes }) => isrNodes.length < needed).length;
   if (changes('min.insync.replicas') && short > 0) {
     warnings.push(`${counted(short, 'partition')} will refuse writes with acks=all: fewer replicas are in sync.`);
   }
