@@ -29,6 +29,10 @@ export function childrenOf(node: SyntaxNode): readonly SyntaxNode[] {
   return named?.map(({ expression }) => expression) ?? ((node['children'] ?? []) as readonly SyntaxNode[]);
 }
 
+export function functionName(node: SyntaxNode): string {
+  return String(node['function_name'] ?? '').toLowerCase();
+}
+
 export function constantText(node: SyntaxNode | undefined): string | undefined {
   if (node?.class !== 'CONSTANT') return undefined;
   const { value, literal } = node as Constant;

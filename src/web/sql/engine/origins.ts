@@ -1,5 +1,5 @@
 // Follows expressions and aliases back to the column or field that their value comes from. All names are in lower case.
-import { castTarget, childrenOf, constantText, type SyntaxNode, statementInWith } from './nodes.ts';
+import { castTarget, childrenOf, constantText, functionName, type SyntaxNode, statementInWith } from './nodes.ts';
 import { visit } from './syntax.ts';
 
 /** Functions that return their first argument, or an element of it. */
@@ -9,10 +9,6 @@ const PASSING_FUNCTION = /^(unnest|list_extract|list_filter|to_json|map_values)$
 export function sidesOf(node: SyntaxNode): SyntaxNode[] {
   const sides = ['left', 'right', 'input', 'lower', 'upper'].flatMap((name) => (node[name] ?? []) as SyntaxNode[]);
   return [...sides, ...childrenOf(node)];
-}
-
-export function functionName(node: SyntaxNode): string {
-  return String(node['function_name'] ?? '').toLowerCase();
 }
 
 /** Matches `value['name']`, `value[1]` and `(value).name`. */

@@ -3,7 +3,7 @@ import { queryError } from '../sql-error.ts';
 import { RESERVED } from '../table-names.ts';
 import type { DuckThread } from './duck-thread.ts';
 import { positionIn } from './failures.ts';
-import { constantOf, isRowLimit, namesTable, type SyntaxNode, statementInWith } from './nodes.ts';
+import { constantOf, functionName, isRowLimit, namesTable, type SyntaxNode, statementInWith } from './nodes.ts';
 
 /** A table in a FROM. Its schema is empty if the query does not name one. */
 export interface TableReference {
@@ -127,6 +127,9 @@ function readSyntax(statement: SyntaxNode): Syntax {
       tables.push({ schema: String(node['schema_name']), name, alias: String(node['alias']) || name, node });
     }
     if (node.type === 'TABLE_FUNCTION') checkTableFunction(node);
+    // The function binds the SQL in its argument, which is not checked here.
+    if (functionName(node) === 'json_serialize_plan')
+      throw queryError('the function json_serialize_plan is disabled here');
     const inner = statementInWith(node);
     if (inner !== undefined && !QUERY_NODES.includes(inner.type)) throw queryError(ONLY_QUERIES, { sqlState: '25006' });
     if (node.type === 'SHOW_REF') isDescription = true;
@@ -168,7 +171,7 @@ export function isFilled(list: unknown): boolean {
 }
 
 function checkTableFunction(node: SyntaxNode): void {
-  const name = String((node['function'] as SyntaxNode | undefined)?.['function_name']).toLowerCase();
+  const name = functionName(node['function'] as SyntaxNode);
   if (TABLE_FUNCTIONS.includes(name)) return;
   throw queryError(`the table function ${name} is disabled here`, { hint: `there are ${TABLE_FUNCTIONS.join(', ')}` });
 }

@@ -1,6 +1,6 @@
 import { parseIsoMs } from '../../../base/index.ts';
-import { castTarget, childrenOf, constantText, type SyntaxNode, statementInWith } from './nodes.ts';
-import { functionName, isSubscript, originOf, originsIn, sidesOf } from './origins.ts';
+import { castTarget, childrenOf, constantText, functionName, type SyntaxNode, statementInWith } from './nodes.ts';
+import { isSubscript, originOf, originsIn, sidesOf } from './origins.ts';
 import { isFilled, visit } from './syntax.ts';
 
 const JSON_FUNCTION = /^([-@]>>|from_json\w*|to_json|len|length|json_(?!group_|object$|array$)\w+)$/;

@@ -1,6 +1,7 @@
 import { setFlagsFromString } from 'node:v8';
 import type { PGlite } from '@electric-sql/pglite';
 import { version } from '../../../base/index.ts';
+import { identifier } from '../engine/typed-values.ts';
 import type { PostgresSession } from '../messages.ts';
 import { stateError } from '../sql-error.ts';
 import type { CatalogueTable } from './catalogue-tables.ts';
@@ -32,6 +33,14 @@ ${SIZES.map((each) => `create or replace function pg_catalog.${each} returns big
 -- psql 15 and 16 ask for these columns by their former names. A function of a row is written like a column.
 create function pg_catalog.daticulocale(pg_database) returns text return $1.datlocale;
 create function pg_catalog.colliculocale(pg_collation) returns text return $1.colllocale;
+-- set_config could return to the superuser who has opened the database. Drivers call it to keep a value, as for jit.
+alter function set_config(text, text, boolean) set schema chronik;
+revoke execute on function chronik.set_config from public;
+create function pg_catalog.set_config(text, text, boolean) returns text language plpgsql as $$ begin
+  if current_setting($1, true) = $2 then return $2; end if;
+  raise feature_not_supported using message = 'set_config cannot change the settings of the session', hint = 'use SET';
+end $$;
+set jit = off;
 alter function version() rename to engine_version;
 create function pg_catalog.version() returns text return 'PostgreSQL ${POSTGRES_VERSION} (Chronik ${version()})';`;
 
@@ -107,17 +116,12 @@ export class CatalogueDatabase {
   /** Sends messages of the protocol as the session's user, and returns the answers. Whatever they change is undone. */
   async run({ user, database, settings }: PostgresSession, messages: Buffer): Promise<Buffer> {
     await this.#rename(user, database);
-    const json = [JSON.stringify(settings)];
     await this.#database.exec('begin read only');
     try {
-      await this.#database.query('select set_config(key, value, true) from json_each_text($1::text::json)', json);
-      const before = await this.#settings(json);
+      const setAll = 'select chronik.set_config(key, value, true) from json_each_text($1::text::json)';
+      await this.#database.query(setAll, [JSON.stringify(settings)]);
       await this.#actAs(user);
-      const answer = Buffer.from(await this.#database.execProtocolRaw(messages));
-      // After an error, the transaction refuses this query.
-      if (messages.includes('set_config') && (await this.#settings(json).catch(() => before)) !== before)
-        throw stateError('0A000', 'set_config cannot change the settings of the session', 'use SET');
-      return answer;
+      return Buffer.from(await this.#database.execProtocolRaw(messages));
     } finally {
       await this.#database.exec('rollback');
       // PGlite's rollback does not restore the user.
@@ -125,13 +129,12 @@ export class CatalogueDatabase {
     }
   }
 
-  async #actAs(role: string): Promise<void> {
-    await this.#database.query("select set_config('session_authorization', $1::text::name, false)", [role]);
+  close(): Promise<void> {
+    return this.#database.close();
   }
 
-  async #settings(json: string[]): Promise<string> {
-    const sql = 'select current_setting(key) from json_each_text($1::text::json)';
-    return JSON.stringify((await this.#database.query(sql, json)).rows);
+  async #actAs(role: string): Promise<void> {
+    await this.#database.exec(`set session authorization ${identifier(role)}`);
   }
 
   /** Clients may choose any name for the database, and without logins for the user. */

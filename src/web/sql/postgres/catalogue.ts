@@ -45,6 +45,7 @@ export class Catalogue {
     const answer = await this.#database.run(request.session, messagesFor(sql, request));
     const rows: Buffer[] = [];
     let columns: SqlColumn[] = [];
+    let isComplete = false;
     for (const all = new Fields(answer); all.left > 0;) {
       const start = answer.length - all.left;
       const type = all.letter();
@@ -53,6 +54,16 @@ export class Catalogue {
       else if (type === 'T') columns = fields.counted(() => readColumn(fields));
       else if (type === 't') send({ kind: 'parameters', types: fields.counted(() => fields.int32()) });
       else if (type === 'E') throw readError(fields, sql);
+      isComplete ||= (request.isDescription ? 'Tn' : 'C').includes(type);
+    }
+    // PGlite gives up without an error when WebAssembly's stack overflows.
+    if (!isComplete) {
+      await this.#database.close();
+      this.#database = undefined;
+      throw stateError(
+        '54001',
+        'the catalogue has stopped in the query, probably at a value that is nested too deeply',
+      );
     }
     send({ kind: 'columns', columns });
     if (rows.length > 0) await outbox.send({ bytes: Buffer.concat(rows), rowCount: rows.length });
