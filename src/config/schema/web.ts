@@ -53,6 +53,12 @@ export const webSettings: readonly Setting[] = [
   ),
   password('schema.registry.users', null, 'Users of the schema registry as name:password, separated by commas.'),
   int('query.timeout.secs', 30, 'Default time limit of a SQL query.', { min: 1, max: 86_400 }),
+  int(
+    'query.timeout.max.secs',
+    3_600,
+    'The longest time limit that a client may set with `timeout_secs` or `statement_timeout`, unless the default is longer.',
+    { min: 1, max: 86_400 },
+  ),
   int('sql.queries.max', 2, 'SQL queries that run at the same time, each in a process of its own. Others wait.', {
     min: 1,
     max: 64,

@@ -6,6 +6,7 @@ import { MESSAGE_BYTES_MAX, type Message, parseMessage } from './frontend.ts';
 import type { Peer } from './peer.ts';
 import { changeOf, type Result } from './result.ts';
 import { Portal, type Session, type Statement, UNBOUND } from './session.ts';
+import { durationText } from './settings.ts';
 
 /** Other connections get their turn after this many messages or statements that needed no waiting. */
 const STEPS_AT_ONCE = 64;
@@ -23,6 +24,10 @@ export class Connection {
   constructor(peer: Peer, session: Session) {
     this.peer = peer;
     this.#session = session;
+  }
+
+  get userName(): string {
+    return this.#session.settings.user;
   }
 
   cancel(reason: unknown = stateError('57014', 'canceling statement due to user request')): void {
@@ -214,7 +219,7 @@ export class Connection {
   /** Does work that can be cancelled, within the time limit, and sends its notices. */
   async #use<Done>(result: Result, work: () => Promise<Done>): Promise<Done> {
     const { settings, user } = this.#session;
-    const [limit, level] = [settings.get('statement_timeout'), settings.get('client_min_messages').toLowerCase()];
+    const [limit, level] = [durationText(settings.timeoutMs), settings.get('client_min_messages').toLowerCase()];
     this.#running = result;
     result.limit(settings.timeoutMs, () => timeout(limit));
     try {

@@ -84,7 +84,7 @@ export class Result {
       else if (event.kind === 'hints') this.#note('NOTICE', event.hints);
       else if (event.kind === 'columns') {
         const columns = event.columns.map(columnOf);
-        if (this.#isAnnounced) throw new ChangedTypes(changeOf(this.columns, columns) ?? 'a nested field has changed');
+        if (this.#isAnnounced) throw changeError(changeOf(this.columns, columns));
         this.columns = columns;
         await this.#spool.clear();
       }
@@ -95,6 +95,12 @@ export class Result {
   #note(severity: Notice['severity'], texts: readonly string[]): void {
     for (const text of texts) this.notices.push({ severity, text });
   }
+}
+
+function changeError(change: string | undefined): Error {
+  if (change !== undefined) return new ChangedTypes(change);
+  const cause = 'a nested field has changed its type, or another user needed the engine';
+  return stateError('40001', `the query had to start again after its first rows: ${cause}`, 'run it again');
 }
 
 /** The first difference that would make a client misread the rows; undefined if there is none. */

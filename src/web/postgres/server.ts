@@ -13,6 +13,8 @@ import { SpoolSpace } from './spool.ts';
 
 /** For connections with a session, and as many for those that are opening one or cancel a query. */
 const CONNECTIONS_MAX = 200;
+/** With logins, one user leaves the rest to others. */
+const USER_CONNECTIONS_MAX = 150;
 const LOGIN_MS_MAX = 30_000;
 const KEEP_ALIVE_MS = 60_000;
 /** Options of the protocol, which a server may ignore if it says so. */
@@ -75,6 +77,9 @@ export class PostgresServer {
       if (first.kind !== 'startup') return;
       if (this.#open.size >= CONNECTIONS_MAX) throw tooMany();
       const settings = new Settings(first.parameters, this.#anonymous.config);
+      const own = this.#open.values().filter(({ userName }) => userName === settings.user);
+      if (this.#logins !== undefined && own.toArray().length >= USER_CONNECTIONS_MAX)
+        throw stateError('53300', `the limit of ${USER_CONNECTIONS_MAX} connections for one user is reached`);
       const connection = new Connection(peer, new Session(user!, settings, this.#space));
       this.#open.set(key.toString('hex'), connection);
       await connection.serve(key);

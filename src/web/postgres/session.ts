@@ -5,7 +5,7 @@ import type { Command, Query } from './commands.ts';
 import type { Binding } from './frontend.ts';
 import { Named, PORTALS, STATEMENTS } from './named.ts';
 import { Result, type Source } from './result.ts';
-import { type Settings, TIMEOUT_MS_MAX } from './settings.ts';
+import type { Settings } from './settings.ts';
 import type { SpoolSpace } from './spool.ts';
 import { Transaction } from './transaction.ts';
 
@@ -148,8 +148,8 @@ export class Session {
       timeZone: settings.get('TimeZone'),
       postgres: { isDescription: binding === undefined, types, values, valueFormats, resultFormats, session },
     };
-    // The connection has a time limit for each fetch.
-    return (signal) => runQuery(this.user.services, query, TIMEOUT_MS_MAX, signal);
+    // The connection has a shorter time limit for each fetch.
+    return (signal) => runQuery(this.user.services, query, settings.timeoutMsMax, signal);
   }
 }
 

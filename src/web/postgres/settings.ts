@@ -1,9 +1,7 @@
 import { version } from '../../base/index.ts';
 import type { LiveConfig } from '../../config/index.ts';
-import { POSTGRES_VERSION, stateError } from '../sql/index.ts';
+import { POSTGRES_VERSION, stateError, timeoutMsMax } from '../sql/index.ts';
 
-/** The longest that a query over HTTP may take too. */
-export const TIMEOUT_MS_MAX = 86_400_000;
 const UNITS: Readonly<Record<string, number>> = { d: 86_400_000, h: 3_600_000, min: 60_000, s: 1_000, ms: 1 };
 const TEXT_LENGTH_MAX = 63;
 /** Parameters of the first message that are no settings. */
@@ -50,7 +48,7 @@ const DEFINITIONS: readonly Definition[] = [
     name: 'statement_timeout',
     initial: '',
     read: readDuration,
-    takes: "a time such as '5min' up to a day, or 0",
+    takes: "a time such as '5min', or 0 for the longest",
     isShared: true,
   },
   {
@@ -112,6 +110,7 @@ export interface Changes {
 export class Settings {
   readonly user: string;
   readonly database: string;
+  readonly timeoutMsMax: number;
   /** Immutable, so that a transaction can keep them for its rollback. */
   changes: Changes = { session: new Map(), local: new Map() };
   readonly #initial = new Map(DEFINITIONS.map(({ name, initial }) => [name, initial]));
@@ -121,10 +120,11 @@ export class Settings {
   constructor(parameters: ReadonlyMap<string, string>, config: LiveConfig) {
     this.user = parameters.get('user')!;
     this.database = parameters.get('database') || this.user;
-    this.#initial.set('statement_timeout', readDuration(`${config.number('query.timeout.secs')}s`)!);
+    this.timeoutMsMax = timeoutMsMax(config);
+    this.#initial.set('statement_timeout', durationText(1_000 * config.number('query.timeout.secs')));
     const given = [...parameters].filter(([name]) => !OF_CONNECTION.test(name));
     for (const [name, text] of [...readOptions(parameters.get('options') ?? ''), ...given])
-      this.#initial.set(definitionOf(name).name, checked(name, text));
+      this.#initial.set(definitionOf(name).name, this.#checked(name, text));
   }
 
   /** The setting's name as the server spells it, and its value. Undefined if it is none of the connection. */
@@ -138,7 +138,7 @@ export class Settings {
   }
 
   get timeoutMs(): number {
-    return durationMs(this.get('statement_timeout'))! || TIMEOUT_MS_MAX;
+    return durationMs(this.get('statement_timeout'))! || this.timeoutMsMax;
   }
 
   get shared(): Record<string, string> {
@@ -148,7 +148,7 @@ export class Settings {
   /** Without a text, the setting gets the value that it had when the connection began. Throws SqlError. */
   set(given: string, text: string | undefined, isLocal: boolean): void {
     const { name } = definitionOf(given);
-    const value = text === undefined ? this.#initial.get(name)! : checked(name, text);
+    const value = text === undefined ? this.#initial.get(name)! : this.#checked(name, text);
     const [session, local] = [new Map(this.changes.session), new Map(this.changes.local)];
     local.delete(name);
     (isLocal ? local : session).set(name, value);
@@ -163,19 +163,22 @@ export class Settings {
     for (const name of names) this.#reported.set(name, this.get(name));
     return names.map((name) => [name, this.get(name)]);
   }
+
+  #checked(given: string, text: string): string {
+    const { name, read, takes } = definitionOf(given);
+    const value = read(text);
+    const refusal = (hint: string): Error => stateError('22023', `${name} cannot be "${text}" here`, hint);
+    if (value === undefined) throw refusal(`it takes ${takes}`);
+    if (name === 'statement_timeout' && durationMs(value)! > this.timeoutMsMax)
+      throw refusal(`the longest is ${durationText(this.timeoutMsMax)} (query.timeout.max.secs)`);
+    return value;
+  }
 }
 
 function definitionOf(name: string): Definition {
   const definition = BY_NAME.get(name.toLowerCase());
   if (definition === undefined) throw stateError('42704', `the setting ${name} is not supported`);
   return definition;
-}
-
-function checked(name: string, text: string): string {
-  const { read, takes } = definitionOf(name);
-  const value = read(text);
-  if (value === undefined) throw stateError('22023', `${name} cannot be "${text}" here`, `it takes ${takes}`);
-  return value;
 }
 
 /** Reads PGOPTIONS: `-c name=value` or `--name=value`, with a backslash before each space of a value. */
@@ -209,10 +212,13 @@ function durationMs(text: string): number | undefined {
   return number === undefined ? undefined : Math.ceil(Number(number) * UNITS[unit]!);
 }
 
-/** In the largest unit that needs no fraction. */
 function readDuration(text: string): string | undefined {
   const ms = durationMs(text);
-  if (ms === undefined || ms > TIMEOUT_MS_MAX) return undefined;
+  return Number.isSafeInteger(ms) ? durationText(ms!) : undefined;
+}
+
+/** In the largest unit that needs no fraction. */
+export function durationText(ms: number): string {
   const [unit, size] = Object.entries(UNITS).find(([, each]) => ms % each === 0)!;
   return ms === 0 ? '0' : `${ms / size}${unit}`;
 }

@@ -1,25 +1,23 @@
 import { availableParallelism } from 'node:os';
-import { memoryPlan } from '../../config/index.ts';
-import type { WebServices } from '../api/index.ts';
+import { type LiveConfig, memoryPlan } from '../../config/index.ts';
+import type { WebHost, WebServices } from '../api/index.ts';
 import { type EngineEvent, EngineProcess } from './engine-process.ts';
+import { EngineTurns, type Turn } from './engine-turns.ts';
 import { assertInstalled } from './installed.ts';
 import type { EngineQuery } from './messages.ts';
 import { SqlError } from './sql-error.ts';
 
 /** An idle process exits after this time. */
 const IDLE_MS = 60_000;
-/** Maximum number of queued queries. */
-const WAITING_MAX = 1_000;
 
-/**
- * Pool of engine processes: one for each running query, up to a limit shared by all users. Further queries wait, and
- * start in the order of their arrival.
- */
+/** Pool of engine processes: one for each running query, up to a limit shared by all users. */
 export class Engines {
   readonly #processes = new Map<EngineProcess, NodeJS.Timeout | undefined>();
-  readonly #waiting = new Set<() => void>();
-  /** The queries that have their turn, including those whose process is starting or cancelling them. */
-  #running = 0;
+  readonly #turns: EngineTurns;
+
+  constructor({ config }: WebHost) {
+    this.#turns = new EngineTurns(() => config.number('sql.queries.max'));
+  }
 
   get processIds(): number[] {
     return [...this.#processes.keys()].flatMap(({ pid }) => pid ?? []);
@@ -37,15 +35,10 @@ export class Engines {
     const timer = setTimeout(() => late.abort(timeout(timeoutMs)), timeoutMs);
     const signal = AbortSignal.any([client, late.signal]);
     try {
-      await this.#turn(services.config.number('sql.queries.max'), signal);
-      const engine = await this.#take(services).catch((error: unknown) => {
-        this.#endTurn();
-        throw error;
-      });
-      yield* engine.run(query, signal, () => {
-        this.#free(engine);
-        this.#endTurn();
-      });
+      for (let isFirst = true; ; isFirst = false) {
+        const turn = await this.#turns.take(services.user?.name ?? '', isFirst, signal);
+        if (yield* this.#runIn(turn, services, query, signal)) return;
+      }
     } finally {
       clearTimeout(timer);
     }
@@ -55,21 +48,33 @@ export class Engines {
     await Promise.all([...this.#processes.keys()].map((engine) => this.#end(engine)));
   }
 
-  async #turn(runningMax: number, signal: AbortSignal): Promise<void> {
-    signal.throwIfAborted();
-    if (this.#running < runningMax) return void this.#running++;
-    if (this.#waiting.size >= WAITING_MAX) throw busy();
-    const { promise, resolve, reject } = Promise.withResolvers<void>();
-    this.#waiting.add(resolve);
-    signal.addEventListener('abort', () => this.#waiting.delete(resolve) && reject(signal.reason), { once: true });
-    await promise;
-  }
-
-  /** The first waiting query takes over the turn. */
-  #endTurn(): void {
-    const [next] = this.#waiting;
-    if (next === undefined) this.#running--;
-    else if (this.#waiting.delete(next)) next();
+  /** Returns false if the query was displaced before its client got a part of the result, and so can start again. */
+  async *#runIn(
+    turn: Turn,
+    services: WebServices,
+    query: EngineQuery,
+    signal: AbortSignal,
+  ): AsyncGenerator<EngineEvent, boolean> {
+    const engine = await this.#take(services).catch((error: unknown) => {
+      turn.end();
+      throw error;
+    });
+    const free = (): void => {
+      this.#free(engine);
+      turn.end();
+    };
+    let mayRepeat = true;
+    try {
+      for await (const event of engine.run(query, AbortSignal.any([signal, turn.displaced]), free)) {
+        // In PostgreSQL's format, further columns cancel the rows before them.
+        mayRepeat &&= query.format === 'postgres' || event.kind === 'progress' || event.kind === 'topics';
+        yield event;
+      }
+      return true;
+    } catch (error) {
+      if (mayRepeat && error === turn.displaced.reason) return false;
+      throw error;
+    }
   }
 
   async #take(services: WebServices): Promise<EngineProcess> {
@@ -108,21 +113,16 @@ export class Engines {
 }
 
 /** For `WebHost.shared`: HTTP and PostgreSQL's protocol have the same processes and queue. */
-export const createEngines = (): Engines => new Engines();
+export const createEngines = (host: WebHost): Engines => new Engines(host);
+
+/** The longest time limit that a client may choose. */
+export function timeoutMsMax(config: LiveConfig): number {
+  return 1_000 * Math.max(config.number('query.timeout.max.secs'), config.number('query.timeout.secs'));
+}
 
 function timeout(ms: number): SqlError {
   const message = `the query took longer than ${Math.round(ms / 1_000)} s`;
   const hint =
     'raise timeout_secs, or read less: conditions on _timestamp, _offset and _partition limit what is read; on a busy node, lower sql.niceness';
   return new SqlError({ status: 504, type: 'Timeout', message, hint });
-}
-
-function busy(): SqlError {
-  const message = `too many queries are waiting: the limit is ${WAITING_MAX}`;
-  return new SqlError({
-    status: 429,
-    type: 'ServiceUnavailable',
-    message,
-    hint: 'try again later, or raise sql.queries.max',
-  });
 }

@@ -1,3 +1,4 @@
+export { timeoutMsMax } from './engines.ts';
 export { type QueryEvent, runQuery } from './hints.ts';
 export type { EngineQuery, PostgresRequest, PostgresSession, SqlColumn } from './messages.ts';
 export { sqlModule } from './module.ts';

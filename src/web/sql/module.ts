@@ -3,12 +3,13 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { memoryPlan } from '../../config/index.ts';
 import { disconnectSignal, type MakeWebModule, type WebHost, type WebServices } from '../api/index.ts';
 import { errorBody, eventAnswer, jsonAnswer, plainAnswer } from './answers.ts';
+import { timeoutMsMax } from './engines.ts';
 import { type QueryEvent, runQuery } from './hints.ts';
 import type { EngineQuery, RowFormat } from './messages.ts';
 import { METADATA_TABLES } from './metadata-names.ts';
 import { readParametersExactly } from './parameters.ts';
 import { type AnswerFormat, describe, explain, type QueryInput, queryByGet, queryByPost, tables } from './routes.ts';
-import { SqlError } from './sql-error.ts';
+import { queryError, SqlError } from './sql-error.ts';
 import { bareStatement } from './statement-text.ts';
 import { quoted, tableEntries } from './table-names.ts';
 import { readTimeZone } from './time-zone.ts';
@@ -105,7 +106,11 @@ class QueryRoutes {
     const keptBytes = Math.floor(KEPT_BYTES_MAX * memoryPlan(config).scale);
     const bytesMax = isKept ? keptBytes : format === 'parquet' ? config.number('sql.spill.bytes') : Infinity;
     const query: EngineQuery = { sql, parameters, format, rowsMax: limit, bytesMax, allowsPartial, timeZone };
-    const timeoutMs = (input.timeout_secs ?? config.number('query.timeout.secs')) * 1_000;
+    const timeoutMs = (input.timeout_secs ?? config.number('query.timeout.secs')) * 1_000 || timeoutMsMax(config);
+    if (timeoutMs > timeoutMsMax(config))
+      throw queryError(`timeout_secs can be at most ${timeoutMsMax(config) / 1_000} here`, {
+        hint: 'an administrator can raise query.timeout.max.secs',
+      });
     return runQuery(reply.request.services, query, timeoutMs, disconnectSignal(reply));
   }
 

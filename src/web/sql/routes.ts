@@ -11,7 +11,12 @@ const common = {
     minimum: 0,
     description: 'Rows at most. Default for json and events: the LIMIT of the query, else 1000; for the others: all',
   },
-  timeout_secs: { type: 'number', exclusiveMinimum: 0, maximum: 86_400, description: 'Default: query.timeout.secs' },
+  timeout_secs: {
+    type: 'number',
+    exclusiveMinimum: 0,
+    maximum: 86_400,
+    description: 'Default: query.timeout.secs. At most query.timeout.max.secs',
+  },
   format: { type: 'string', enum: FORMATS, description: 'Default: as the header Accept says, else json' },
   allow_partial: {
     type: 'boolean',

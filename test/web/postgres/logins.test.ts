@@ -3,6 +3,7 @@ import { after, before, describe, test } from 'node:test';
 import { AclOperation } from '../../../src/api/index.ts';
 import { changePasswords, deleteAcls } from '../../../src/client/index.ts';
 import { alterUserScramCredentialsApi } from '../../../src/protocol/generated/alter-user-scram-credentials.ts';
+import { eventually } from '../../support/patience.ts';
 import { rowsOf, TestPort } from './support/port.ts';
 import { first, STARTUP, Wire } from './support/wire.ts';
 
@@ -40,6 +41,26 @@ describe('with TLS and ACLs', () => {
     assert.deepEqual(await rowsOf(await port.connect({ user: 'old', password: 'right' }), 'select id from orders'), [
       ['1'],
     ]);
+  });
+
+  test('a user whose endless queries have all engines gives one up when another user asks', async () => {
+    const [first, second, other] = [
+      await reader('hog'),
+      await port.connect({ user: 'hog', password: 'right' }),
+      await reader('eve'),
+    ];
+    for (const client of [first, second]) await client.query('set statement_timeout = 0');
+    const ends = [first, second].map((client) => client.query('select pg_sleep(80000)').catch(({ code }) => code));
+    await eventually(async () => {
+      const third = await port.connect({ user: 'hog', password: 'right', statement_timeout: 1_000 });
+      return third.query('select 1').then(
+        () => false,
+        ({ code }) => code === '57014',
+      );
+    }, 'both engines are busy');
+    assert.deepEqual(await rowsOf(other, 'select id from orders'), [['1']]);
+    for (const client of [first, second]) void client.end();
+    await Promise.all(ends);
   });
 
   test('nothing is served without encryption', async () => {

@@ -115,8 +115,13 @@ test('a client that stops reading loses its engine at the timeout of its query',
   assert.deepEqual(await sql.rows('select 1 as n', { timeout_secs: 14 }), [{ n: 1 }]);
 });
 
+test('a time limit above the administrator’s maximum is refused, and 0 means that maximum', async () => {
+  assert.match((await sql.ask('select 1', { timeout_secs: 3_601 })).body.error, /at most 3600/);
+  assert.deepEqual(await sql.rows('select 1 as n', { timeout_secs: 0 }), [{ n: 1 }]);
+});
+
 test('when the engine is killed, only its query fails', async () => {
-  const engines = new Engines();
+  const engines = new Engines(sql.web.services.host);
   const ask = async (query: string): Promise<number> => {
     const client = new AbortController().signal;
     let rows = 0;

@@ -11,7 +11,8 @@ const FORMATS = [
   ['ndjson', 'JSON lines'],
   ['parquet', 'Parquet'],
 ] as const;
-const TIMEOUT_SECONDS = 3_600;
+/** Asks for the longest time that the server allows. */
+const TIMEOUT_SECONDS = 0;
 
 /** The column by which the table is sorted. */
 export interface Order {
