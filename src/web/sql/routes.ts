@@ -13,9 +13,9 @@ const common = {
   },
   timeout_secs: {
     type: 'number',
-    exclusiveMinimum: 0,
+    minimum: 0,
     maximum: 86_400,
-    description: 'Default: query.timeout.secs. At most query.timeout.max.secs',
+    description: 'Default: query.timeout.secs. 0 means the maximum, query.timeout.max.secs',
   },
   format: { type: 'string', enum: FORMATS, description: 'Default: as the header Accept says, else json' },
   allow_partial: {
