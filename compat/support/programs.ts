@@ -41,7 +41,6 @@ const TABLE: readonly (readonly [name: string, shows: string, takes?: string])[]
   ['web/diagnosis', 'kafkajs, librdkafka and Java in nine states, such as slow or crashing, each get their finding'],
   ['web/keycloak', 'single sign-on works with a real Keycloak', ''],
   ['web/shippers', 'real log shippers and SDKs send to three nodes, also while a leader is killed'],
-  ['web/duckdb', 'the tests of SQL and Iceberg pass with DuckDB 1.5', '[TEST_FILE...]'],
   ['web/iceberg', 'PyIceberg and Java read the same rows as a consumer, after kills'],
   ['web/engines', "Spark, Polars, ClickHouse and Daft read tables, and Debezium's view equals PostgreSQL"],
   ['web/postgres', 'psql and the drivers of PostgreSQL get the same answers as from a real PostgreSQL'],

@@ -7,9 +7,7 @@ interface Bindings {
   vector_get_data(vector: Vector, byteCount: number): Uint8Array;
   /** Null if no row is null. */
   vector_get_validity(vector: Vector, byteCount: number): Uint8Array | null;
-  /** From 2.0.1 on, in place of `get_data_from_pointer`. */
-  vector_get_string_data?(vector: Vector, row: number): Uint8Array;
-  get_data_from_pointer(buffer: ArrayBufferLike, pointerAt: number, byteCount: number): Uint8Array;
+  vector_get_string_data(vector: Vector, row: number): Uint8Array;
   vector_assign_string_element_len(vector: Vector, index: number, bytes: Uint8Array): void;
   vector_ensure_validity_writable(vector: Vector): void;
   struct_vector_get_child(vector: Vector, index: number): Vector;

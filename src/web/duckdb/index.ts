@@ -9,7 +9,6 @@ export {
   describeString,
   INLINE_BYTES_MAX,
   listItems,
-  POINTER_AT,
   STRING_BYTES,
   storeStrings,
   structChild,

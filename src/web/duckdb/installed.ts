@@ -9,10 +9,10 @@ export const DUCKDB_PACKAGE = '@duckdb/node-api';
 const RECOMMENDED = '2.0.1-r.2';
 
 /**
- * The lowest patch of each supported release. Others are refused: queries are checked and narrowed by their syntax
- * trees, so a change of that format could give wrong results without an error.
+ * Other releases are refused: queries are checked, translated and narrowed by their syntax trees, so a change of that
+ * format could give wrong results without an error.
  */
-const PATCH_MIN: Readonly<Record<string, number>> = { '1.5': 6, '2.0': 0 };
+const SUPPORTED = /^2\.0\.[1-9]/;
 
 /** Returns what to do if a module at `from` finds no supported DuckDB, as the end of the sentence "… needs". */
 export function missingDuckDb(from = import.meta.url): string | undefined {
@@ -20,10 +20,8 @@ export function missingDuckDb(from = import.meta.url): string | undefined {
   const manifest = findManifest(from);
   if (manifest === undefined) return `the package ${DUCKDB_PACKAGE}: ${advice}`;
   const { version } = JSON.parse(readFileSync(manifest, 'utf8')) as { readonly version: string };
-  const [major, minor, patch] = version.split(/[.-]/);
-  if (Number(patch) >= (PATCH_MIN[`${major}.${minor}`] ?? Number.POSITIVE_INFINITY)) return undefined;
-  const supported = Object.entries(PATCH_MIN).map(([release, least]) => `${release}.${least}`);
-  return `${DUCKDB_PACKAGE} ${supported.join(' or ')}, or a later patch, but finds ${version}: ${advice}`;
+  if (SUPPORTED.test(version)) return undefined;
+  return `${DUCKDB_PACKAGE} 2.0.1 or a later patch, but finds ${version}: ${advice}`;
 }
 
 function findManifest(from: string): string | undefined {

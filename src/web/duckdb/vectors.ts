@@ -4,7 +4,7 @@ import { duckBindings, type Vector } from './bindings.ts';
 /** The size of `duckdb_string_t` in DuckDB's public header: the length, then up to 12 bytes, or 4 and a pointer. */
 export const STRING_BYTES = 16;
 export const INLINE_BYTES_MAX = 12;
-export const POINTER_AT = 8;
+const POINTER_AT = 8;
 
 export function chunkVector(chunk: unknown, column: number): Vector {
   return duckBindings().data_chunk_get_vector(chunk, column);

@@ -1,15 +1,15 @@
 // The SQL engine's thread. It blocks while the log is read, which leaves the process's main thread free for reading and
 // for messages of its parent.
 import { type MessagePort, parentPort, workerData } from 'node:worker_threads';
-import { type DuckDBConnection, DuckDBInstance, version } from '@duckdb/node-api';
+import { type DuckDBConnection, DuckDBInstance } from '@duckdb/node-api';
 import { boundValues } from './duck/bound-values.ts';
 import { DuckRows } from './duck/duck-rows.ts';
 import { functionsSql } from './duck/functions.ts';
 import { topicScan } from './duck/topic-scan.ts';
 import type { DuckStart, FromDuck, ScanTable, ToDuck } from './duck/types.ts';
 
-/** DuckDB 2.0 has changed these defaults. With the former ones, a saved query keeps its meaning. */
-const DIALECT_OF_1_5 = [
+/** Where Chronik's SQL differs from DuckDB's defaults. See docs/internals/sql.md. */
+const DIALECT = [
   "lambda_syntax='ENABLE_SINGLE_ARROW'",
   "regex_match_operator_semantics='full'",
   "show_behavior='TABLE'",
@@ -37,7 +37,7 @@ const connection = await instance.connect();
 connection.registerTableFunction(
   topicScan(tables, new Int32Array(start.signal), start.threads, (message, transfer) => tell(message, transfer)),
 );
-if (!version().startsWith('v1.')) for (const setting of DIALECT_OF_1_5) await connection.run(`set ${setting}`);
+for (const setting of DIALECT) await connection.run(`set ${setting}`);
 await connection.run(functionsSql);
 // Keep the buffer of unsent rows small: the engine does not count their strings, which can be far larger.
 await connection.run("set streaming_buffer_size='64KB'");

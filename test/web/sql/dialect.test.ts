@@ -1,4 +1,3 @@
-// Queries that DuckDB 1.5 and 2.0 parse or compute differently. compat/web/duckdb.ts runs them with 1.5.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { TestSql } from './support/sql.ts';
@@ -32,17 +31,16 @@ test('WITH cannot change tables or write files', async () => {
     }
 });
 
-test('operators, NULL and SHOW have the meaning of DuckDB 1.5', async () => {
+test('operators, NULL and SHOW have their documented meaning', async () => {
   assert.deepEqual(await values("select 'ab' ~ 'a', 1 // 0, list_filter([1, 2], x -> x > 1)"), [false, null, [2]]);
   assert.deepEqual((await sql.ask('select [] as none')).body.column_types, ['INTEGER[]']);
   assert.deepEqual(await sql.rows('show items'), await sql.rows('describe items'));
 });
 
-test('a cast to TIMESTAMP_NS applies an offset only in DuckDB 1.5, and TIMESTAMPTZ applies it in both', async () => {
-  const isOld = String(await values('select version()')).startsWith('v1.');
+test('a cast to TIMESTAMP_NS drops an offset, and one to TIMESTAMPTZ applies it', async () => {
   const time = "'2026-03-10T18:30:00+03:00'";
   const hours = await values(`select hour(${time}::timestamp_ns) as a, hour(${time}::timestamptz) as b`);
-  assert.deepEqual(hours, [isOld ? 15 : 18, 15]);
+  assert.deepEqual(hours, [18, 15]);
 });
 
 test('a limit in percent is not taken for a number of rows', async () => {
@@ -63,8 +61,7 @@ test('times keep both their offset and their nanoseconds, also before 1970', asy
   ]);
 });
 
-test('the joins and types that DuckDB 2.0 adds give right results', async (t) => {
-  if (String(await values('select version()')).startsWith('v1.')) return t.skip('needs DuckDB 2.0');
+test('NEAREST joins, tuples and TIMESTAMPTZ_NS give right results', async () => {
   const nearest = 'select id from range(1) join items nearest 1 by distance abs(id - range)';
   assert.deepEqual(await values(`${nearest} where items._offset > 0`), []);
   assert.deepEqual(await values("select (1, 'a'), '2026-01-01 01:00:00+01'::timestamptz_ns"), [

@@ -35,10 +35,10 @@ test('an engine outside the peer range is refused with its version, until it is 
     writeFileSync(join(engine, 'package.json'), JSON.stringify({ version }));
     assertInstalled(pathToFileURL(join(folder, 'program.js')).href);
   };
-  for (const version of ['1.4.9-r.1', '1.5.5-r.5', '2.1.0-r.1', '3.0.0']) {
-    const message = `SQL needs @duckdb/node-api 1.5.6 or 2.0.0, or a later patch, but finds ${version}: ${advice}`;
+  for (const version of ['1.5.6-r.1', '2.0.0-r.1', '2.1.0-r.1', '3.0.0']) {
+    const message = `SQL needs @duckdb/node-api 2.0.1 or a later patch, but finds ${version}: ${advice}`;
     assert.throws(() => check(version), { statusCode: 503, message });
   }
   const declared = packages[''].peerDependencies['@duckdb/node-api'].match(/\d\S+/g);
-  for (const version of [...declared, '1.5.10-r.1', '2.0.1-r.2']) check(version);
+  for (const version of [...declared, '2.0.10-r.1']) check(version);
 });

@@ -28,7 +28,7 @@ export class DuckRows {
   #onTaken = (): void => {};
   /** The text that precedes the query in the running statement. */
   #prefix = '';
-  #result: (DuckDBResult & { closeSync?(): void }) | undefined;
+  #result: DuckDBResult | undefined;
 
   constructor(
     connection: DuckDBConnection,
@@ -66,9 +66,9 @@ export class DuckRows {
     }
   }
 
-  /** DuckDB 2.0 refuses the next statement while a stream is open. 1.5 ends the stream itself, and has no such call. */
+  /** DuckDB refuses the next statement while a stream is open. */
   #closeResult(): void {
-    this.#result?.closeSync?.();
+    this.#result?.closeSync();
     this.#result = undefined;
   }
 

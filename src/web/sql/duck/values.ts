@@ -16,7 +16,6 @@ import {
 // Times are shown in UTC, whatever the zone of this machine.
 DuckDBTimestampTZValue.timezoneOffsetInMinutes = 0;
 
-/** Found by name, because DuckDB 2.0 has one more than 1.5. */
 const TIMESTAMPS: ReadonlySet<unknown> = new Set(
   Object.entries(DuckDBTypeId).flatMap(([name, id]) => (name.startsWith('TIMESTAMP') ? [id] : [])),
 );
@@ -45,7 +44,7 @@ export function jsonOf(value: DuckDBValue, type: DuckDBType, isZoned: boolean): 
     return `{${entryNames.map(entry).join(',')}}`;
   }
   if (type.typeId === DuckDBTypeId.STRUCT) {
-    // A tuple of DuckDB 2.0, such as (1, 'a').
+    // A tuple, such as (1, 'a').
     const { items } = value as unknown as DuckDBListValue;
     return `[${items.map((item, index) => jsonOf(item, type.entryTypes[index]!, isZoned)).join(',')}]`;
   }

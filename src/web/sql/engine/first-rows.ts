@@ -1,4 +1,4 @@
-import { constantOf, integerLike, isRowLimit, type SyntaxNode } from './nodes.ts';
+import { constantOf, isRowLimit, type SyntaxNode } from './nodes.ts';
 import { isFilled, type Syntax, visit } from './syntax.ts';
 
 const ROWS_MAX = 10_000;
@@ -40,7 +40,8 @@ export function firstRowsOf({ statement, tables, parts }: Syntax): FirstRows | u
   });
   if (!isSimple) return undefined;
   const rowCount = count + offset;
-  const limited = { ...limit, offset: null, limit: integerLike(limit['limit'] as SyntaxNode, rowCount) };
+  const literal = { kind: 'INTEGER', text: String(rowCount) };
+  const limited = { ...limit, offset: null, limit: { ...(limit['limit'] as SyntaxNode), literal } };
   return { orders, rowCount, modifiers: [order, limited] };
 }
 

@@ -1,5 +1,4 @@
-// Reads the parts of a syntax tree that DuckDB 1.5 and 2.0 serialize differently. The tree itself stays as the engine
-// wrote it, because parts of it are turned back into statements.
+// Reads the nodes of DuckDB's syntax trees.
 
 /** A node of the engine's syntax tree for a query. */
 export interface SyntaxNode {
@@ -8,13 +7,7 @@ export interface SyntaxNode {
   readonly [property: string]: unknown;
 }
 
-/** 1.5 has a constant's typed `value`, 2.0 its `literal` text. */
-interface Constant extends SyntaxNode {
-  readonly value?: { readonly type: { readonly id: string }; readonly value?: unknown };
-  readonly literal?: { readonly kind: string; readonly text: string };
-}
-
-/** 2.0 keeps the name of a type as it was written. Only text and times matter to the callers. */
+/** The tree keeps the name of a type as it was written. Only text and times matter to the callers. */
 const TYPE_ALIASES: Readonly<Record<string, string>> = {
   TEXT: 'VARCHAR',
   STRING: 'VARCHAR',
@@ -33,39 +26,31 @@ export function functionName(node: SyntaxNode): string {
   return String(node['function_name'] ?? '').toLowerCase();
 }
 
+/** The kind of a constant, such as STRING or INTEGER, and its text; undefined for any other expression. */
+export function literalOf(node: SyntaxNode | null | undefined): { kind: string; text: string } | undefined {
+  return node?.class === 'CONSTANT' ? (node['literal'] as { kind: string; text: string }) : undefined;
+}
+
 export function constantText(node: SyntaxNode | undefined): string | undefined {
-  if (node?.class !== 'CONSTANT') return undefined;
-  const { value, literal } = node as Constant;
-  if (literal?.kind === 'STRING') return literal.text;
-  return typeof value?.value === 'string' ? value.value : undefined;
+  const literal = literalOf(node);
+  return literal?.kind === 'STRING' ? literal.text : undefined;
 }
 
 /** The value of an integer constant; undefined for any other expression. */
 export function constantOf(node: SyntaxNode | null | undefined): number | undefined {
-  if (node?.class !== 'CONSTANT') return undefined;
-  const { value, literal } = node as Constant;
-  // The value of a decimal is its digits without the point.
-  if (value?.type.id === 'DECIMAL') return undefined;
-  const number = literal?.kind === 'INTEGER' ? Number(literal.text.replaceAll('_', '')) : value?.value;
-  return Number.isSafeInteger(number) ? (number as number) : undefined;
-}
-
-/** An integer constant in the same form as `constant`. */
-export function integerLike(constant: SyntaxNode, value: number): SyntaxNode {
-  if ('literal' in constant) return { ...constant, literal: { kind: 'INTEGER', text: String(value) } };
-  return { ...constant, value: { type: { id: 'INTEGER', type_info: null }, is_null: false, value } };
+  const literal = literalOf(node);
+  const number = literal?.kind === 'INTEGER' ? Number(literal.text.replaceAll('_', '')) : undefined;
+  return Number.isSafeInteger(number) ? number : undefined;
 }
 
 /** The name of the type that a node casts to, in upper case. */
 export function castTarget(node: SyntaxNode): string | undefined {
   if (node.class !== 'CAST') return undefined;
-  const written = (node['type_expr'] as { readonly type_name: string } | undefined)?.type_name.toUpperCase();
-  if (written !== undefined) return TYPE_ALIASES[written] ?? written;
-  const { id, type_info } = node['cast_type'] as { readonly id: string; readonly type_info?: { name?: string } };
-  return (id === 'UNBOUND' ? type_info?.name : id)?.toUpperCase();
+  const written = (node['type_expr'] as { readonly type_name: string }).type_name.toUpperCase();
+  return TYPE_ALIASES[written] ?? written;
 }
 
-/** Whether a node has a `table_name` that may be a topic. In 2.0, `show orders` has no inner query. */
+/** Whether a node has a `table_name` that may be a topic. `show orders` has no inner query. */
 export function namesTable(node: SyntaxNode): boolean {
   return node.type === 'BASE_TABLE' || node['show_type'] === 'SHOW';
 }
@@ -77,6 +62,5 @@ export function isRowLimit(modifier: SyntaxNode): boolean {
 
 /** The statement of a common table expression (WITH); undefined for any other node. */
 export function statementInWith(node: SyntaxNode): SyntaxNode | undefined {
-  if (!Array.isArray(node['aliases'])) return undefined;
-  return (node['query_node'] ?? (node['query'] as SyntaxNode | undefined)?.['node']) as SyntaxNode | undefined;
+  return Array.isArray(node['aliases']) ? (node['query_node'] as SyntaxNode) : undefined;
 }

@@ -58,7 +58,7 @@ const TABLE_FUNCTIONS = [
   'pg_timezone_names',
 ];
 
-/** The statements that only read. DuckDB 2.0 also takes INSERT, UPDATE, DELETE and COPY inside WITH. */
+/** The statements that only read. DuckDB also takes INSERT, UPDATE, DELETE and COPY inside WITH. */
 const QUERY_NODES: readonly unknown[] = ['SELECT_NODE', 'SET_OPERATION_NODE', 'RECURSIVE_CTE_NODE', 'CTE_NODE'];
 const ONLY_QUERIES = 'only queries work here: nothing can be changed with SQL';
 

@@ -1,12 +1,5 @@
 import { type DuckDBDataChunk, type DuckDBType, DuckDBTypeId, type DuckDBVector } from '@duckdb/node-api';
-import {
-  chunkVector,
-  duckBindings,
-  INLINE_BYTES_MAX,
-  POINTER_AT,
-  STRING_BYTES,
-  type Vector,
-} from '../../duckdb/index.ts';
+import { chunkVector, duckBindings, INLINE_BYTES_MAX, STRING_BYTES, type Vector } from '../../duckdb/index.ts';
 import type { RowWriter } from '../duck/rows.ts';
 import { doubleText } from './numbers.ts';
 import { RowBytes } from './row-bytes.ts';
@@ -19,8 +12,6 @@ import { isBinaryAt } from './wire.ts';
 const Way = { Object: 0, String: 1, Swapped: 2, Boolean: 3, Int32: 4, Int64: 5, Double: 6, Timestamp: 7 } as const;
 type Way = (typeof Way)[keyof typeof Way];
 
-/** Two strings that are less than a page apart have only mapped memory between them. */
-const PAGE_BYTES = 4_096;
 /** With an upper half below this, an integer of 64 bits is exact as a double. */
 const HIGH_MAX = 2 ** 21 - 1;
 const NO_BYTES = new Uint8Array(0);
@@ -82,10 +73,6 @@ class Column {
   #data: Uint8Array = NO_BYTES;
   #view = new DataView<ArrayBufferLike>(NO_BYTES.buffer);
   #valid: Uint8Array | null = null;
-  #rowCount = 0;
-  /** Memory with the long strings of some rows, and its address. */
-  #strings: Uint8Array = NO_BYTES;
-  #address = 0;
 
   constructor(out: RowBytes, own: DuckDBType, typeName: string, isBinary: boolean, zone: string) {
     const type = typeFor(typeName);
@@ -107,11 +94,9 @@ class Column {
     if (this.#way === Way.Object) return;
     const vector = chunkVector(chunk.chunk, index);
     this.#vector = vector;
-    this.#rowCount = chunk.rowCount;
-    this.#data = duckBindings().vector_get_data(vector, this.#size * this.#rowCount);
+    this.#data = duckBindings().vector_get_data(vector, this.#size * chunk.rowCount);
     this.#view = new DataView(this.#data.buffer, this.#data.byteOffset, this.#data.length);
-    this.#valid = duckBindings().vector_get_validity(vector, 8 * Math.ceil(this.#rowCount / 64));
-    this.#strings = NO_BYTES;
+    this.#valid = duckBindings().vector_get_validity(vector, 8 * Math.ceil(chunk.rowCount / 64));
   }
 
   write(row: number): void {
@@ -152,43 +137,8 @@ class Column {
   }
 
   #writeString(row: number): void {
-    const length = this.#lengthAt(row);
-    if (length <= INLINE_BYTES_MAX) {
-      this.#out.copy(this.#data, row * STRING_BYTES + 4, length);
-      return;
-    }
-    const own = duckBindings().vector_get_string_data?.(this.#vector, row);
-    if (own !== undefined) {
-      this.#out.copy(own, 0, length);
-      return;
-    }
-    const address = this.#addressAt(row);
-    if (address < this.#address || address + length > this.#address + this.#strings.length) this.#readStrings(row);
-    this.#out.copy(this.#strings, address - this.#address, length);
-  }
-
-  /** A call into the engine costs more than a string, so one call gets those of all rows that follow each other. */
-  #readStrings(first: number): void {
-    const start = this.#addressAt(first);
-    let end = start + this.#lengthAt(first);
-    for (let row = first + 1; row < this.#rowCount; row++) {
-      if (this.#isNull(row) || this.#lengthAt(row) <= INLINE_BYTES_MAX) continue;
-      const address = this.#addressAt(row);
-      if (address < start || address >= end + PAGE_BYTES) break;
-      end = Math.max(end, address + this.#lengthAt(row));
-    }
-    const pointerAt = this.#data.byteOffset + first * STRING_BYTES + POINTER_AT;
-    this.#strings = duckBindings().get_data_from_pointer(this.#data.buffer, pointerAt, end - start);
-    this.#address = start;
-  }
-
-  #lengthAt(row: number): number {
-    return this.#view.getUint32(row * STRING_BYTES, true);
-  }
-
-  /** Without the highest byte, which some processors use as a tag, an address is exact as a double. */
-  #addressAt(row: number): number {
-    const at = row * STRING_BYTES + POINTER_AT;
-    return (this.#view.getUint32(at + 4, true) & 0x1fffff) * 2 ** 32 + this.#view.getUint32(at, true);
+    const length = this.#view.getUint32(row * STRING_BYTES, true);
+    if (length <= INLINE_BYTES_MAX) this.#out.copy(this.#data, row * STRING_BYTES + 4, length);
+    else this.#out.copy(duckBindings().vector_get_string_data(this.#vector, row), 0, length);
   }
 }
