@@ -37,6 +37,7 @@ export { readSecret } from './secret-file.ts';
 export { type SettingFacts, settableSettings, settingFacts } from './setting-facts.ts';
 export { isSettingOfCluster } from './settings-of-cluster.ts';
 export { assign, type RecoverRequest } from './sources.ts';
+export { type TimeFields, type TimeUnit, timeFieldsOf } from './time-fields.ts';
 export { TrackedConfig } from './tracked.ts';
 export {
   ConfigSource,

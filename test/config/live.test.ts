@@ -221,9 +221,9 @@ describe('described settings', () => {
     assert.equal(limits({ 'write.caching': 'false' }), undefined);
   });
 
-  it('all 54 topic settings are described, with documentation', () => {
+  it('all 55 topic settings are described, with documentation', () => {
     const rows = describeTopic(new ServerConfig(), new Map(), null);
-    assert.equal(rows.length, 54);
+    assert.equal(rows.length, 55);
     assert.ok(rows.every((row) => row.documentation.length > 10 && row.source === ConfigSource.Default));
   });
 

@@ -1,3 +1,4 @@
+import { parseTimeFields } from '../time-fields.ts';
 import { icebergSettings } from './iceberg.ts';
 import { COMPRESSION_TYPES, compressionLevels, decompressedRecordLimit } from './log.ts';
 import { schemaValidationSettings } from './schema-validation.ts';
@@ -196,6 +197,17 @@ export const topicSettings: readonly Setting[] = [
   int('segment.index.bytes', 10_485_760, 'Maximum size of the index of a segment.', { min: 4 }),
   long('segment.jitter.ms', 0, 'Maximum random reduction of segment.ms.', { min: 0 }),
   long('segment.ms', 604_800_000, 'Age at which a segment is closed.', { min: 1 }),
+  string(
+    'time.fields',
+    '',
+    'Fields whose numbers are times since 1970 in search, SQL and Iceberg, each with its unit s, ms, us or ns, such as @timestamp:s,request.start:ms.',
+    {
+      check: (value) =>
+        parseTimeFields(value)
+          ? undefined
+          : 'a list of different fields, each with :s, :ms, :us or :ns, such as @timestamp:s',
+    },
+  ),
   unused(boolean('unclean.leader.election.enable', false, 'Raft elects no leader that lacks a committed record.')),
   boolean(
     'write.caching',

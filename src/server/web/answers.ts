@@ -2,7 +2,7 @@ import { clusterFacts } from '../../admin/index.ts';
 import type { NodeRequests } from '../../api/index.ts';
 import type { AuditLog } from '../../audit/index.ts';
 import type { ClusterAdmin } from '../../cluster/index.ts';
-import { analyzerName, isRestoring, isSearchable, type LiveConfig } from '../../config/index.ts';
+import { analyzerName, isRestoring, isSearchable, type LiveConfig, timeFieldsOf } from '../../config/index.ts';
 import type { LogManager } from '../../log/index.ts';
 import { LINK_SOURCE, type MetadataView, reservedNames } from '../../metadata/index.ts';
 import type { ClusterHistory } from '../history/cluster-history.ts';
@@ -77,6 +77,7 @@ export function webAnswers({
     copyStates: async (topic) => (await nodes.all('copyStates', topic)).flatMap(({ answer }) => answer),
     searchable: (topic) => ownSearchable(topic, metadata, nodes),
     analyzer: (topic) => analyzerName(metadata.topic(topic)?.configs ?? new Map()),
+    timeFields: (topic) => timeFieldsOf(metadata.topic(topic)?.configs ?? new Map()),
     unsearchableTopics: (topics) =>
       topics.filter((name) => {
         const topic = metadata.topic(name);

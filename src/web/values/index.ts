@@ -3,6 +3,7 @@ export { Analyzer } from './analyzer.ts';
 export { withoutColours } from './colours.ts';
 export { type DateParser, type DateParts, nanosOf, parseDate, timeOf } from './dates.ts';
 export { isStopWord, otherStems, stemOf, writtenPart } from './english.ts';
+export { epochTime } from './epoch-times.ts';
 export { headersOf, NO_HEADERS } from './headers.ts';
 export { keyText, keyWord, sortedJson } from './key-text.ts';
 export {
