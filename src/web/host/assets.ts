@@ -48,7 +48,10 @@ export class Assets {
     const headers = {
       'cache-control': 'no-cache',
       'content-security-policy': CONTENT_POLICY,
-      'referrer-policy': 'no-referrer',
+      // A site that has opened the page can neither watch it nor send it to other views.
+      'cross-origin-opener-policy': 'same-origin',
+      // Over plain HTTP, only Referer shows that a download was started by this page.
+      'referrer-policy': 'same-origin',
       'x-content-type-options': 'nosniff',
     };
     return send(request, reply.headers(headers), page);

@@ -3,7 +3,7 @@ import type { Server as TlsServer } from 'node:tls';
 import { type FastifyInstance, type FastifyRequest, fastify } from 'fastify';
 import { KafkaError } from '../../client/index.ts';
 import { memoryPlan } from '../../config/index.ts';
-import { knownHostNames } from '../../security/index.ts';
+import { knownHostNames, OIDC_CALLBACK_PATH } from '../../security/index.ts';
 import {
   type MakeWebModule,
   type PortLogins,
@@ -43,6 +43,8 @@ const PARAMETER_LENGTH_MAX = 750;
 const REQUEST_TIMEOUT_MS = 60_000;
 /** When the server closes, requests in progress have this long to complete. */
 const DRAIN_MS = 500;
+/** What other sites may link to: the console's page with its files, and the steps of single sign-on. */
+const LINKABLE = new Set<unknown>(['/', '/assets/:file', '/_session/oidc', `/${OIDC_CALLBACK_PATH}`]);
 const READING = new Set(['GET', 'HEAD', 'OPTIONS']);
 
 type Part = Omit<WebModule, 'routes'>;
@@ -182,7 +184,8 @@ function guard(app: FastifyInstance, { config, facts }: WebHost): (request: Fast
   // For authenticated users, the ACLs decide, wherever they connect from.
   const changes = facts.login !== undefined && setting === 'local' ? 'all' : setting;
   const refusalFor = (request: FastifyRequest, access: RouteAccess): string | undefined => {
-    const requester = { method: request.method, headers: request.headers, address: request.socket.remoteAddress };
+    const { method, headers, socket, routeOptions } = request;
+    const requester = { method, headers, address: socket.remoteAddress, isLinkable: LINKABLE.has(routeOptions.url) };
     const hostNames = knownHostNames(config, facts.advertisedHost);
     return refusalOf(requester, access, { changes, hostNames, isContainer: config.boolean('container') });
   };

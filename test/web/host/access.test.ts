@@ -18,6 +18,9 @@ const otherPort = { ...browser, 'sec-fetch-site': 'same-site', 'sec-fetch-mode':
 const behindProxy = { ...browser, origin: 'https://kafka.example', 'x-forwarded-host': 'kafka.example' };
 const unknownName = { ...browser, host: 'other.example:11092' };
 const hiddenBrowser = { host: 'other.example:11092', 'user-agent': 'curl/8.0', 'accept-language': 'de' };
+const typed = { ...browser, 'sec-fetch-site': 'none', 'sec-fetch-mode': 'navigate' };
+const prefetch = { ...typed, 'sec-purpose': 'prefetch' };
+const plain = { ...browser, host: 'kafka-1:11092', 'accept-language': 'en' };
 const nodeFetch = { host: 'registry.internal:8081', 'accept-language': '*', 'sec-fetch-mode': 'cors' };
 
 const cases = [
@@ -37,7 +40,37 @@ const cases = [
   ['an image in a page of another site', 'GET', local, otherImage, 'read', rules, /another site/],
   ['a page of another server on this machine', 'POST', local, otherPort, 'read', rules, /another site/],
   ['a form of another site', 'POST', local, otherForm, 'program', rules, /another site/],
-  ['a link of another site', 'GET', local, otherForm, 'read', rules, undefined],
+  ['a link of another site to a route', 'GET', local, otherForm, 'read', rules, /another site/],
+  ['a route that another site has loaded in advance', 'GET', local, prefetch, 'read', rules, /another site/],
+  ['an address that the user has typed', 'GET', local, typed, 'read', rules, undefined],
+  ['without HTTPS, a browser that names no site', 'GET', remote, plain, 'read', rules, /without HTTPS/],
+  [
+    'without HTTPS, a frame of another site',
+    'GET',
+    remote,
+    { ...plain, referer: 'http://other.example/' },
+    'read',
+    rules,
+    /without HTTPS/,
+  ],
+  [
+    'without HTTPS, a download in the console',
+    'GET',
+    remote,
+    { ...plain, referer: 'http://kafka-1:11092/' },
+    'read',
+    rules,
+    undefined,
+  ],
+  [
+    'without HTTPS, a script of the console',
+    'GET',
+    remote,
+    { ...plain, 'x-requested-with': 'chronik' },
+    'read',
+    rules,
+    undefined,
+  ],
   ['behind a proxy with another name', 'POST', local, behindProxy, 'program', rules, undefined],
   ['a name that points here without our knowledge', 'GET', local, unknownName, 'read', rules, /console\.host\.names/],
   ['a page that claims to be a program', 'GET', local, hiddenBrowser, 'read', rules, /console\.host\.names/],
@@ -52,3 +85,12 @@ for (const [title, method, address, headers, access, itsRules, expected] of case
     else assert.match(refusal ?? 'allowed', expected);
   });
 }
+
+test("another site can open the console's page in a window, and not in a frame", () => {
+  const open = (headers: object) =>
+    refusalOf({ method: 'GET', address: local, headers: { ...headers }, isLinkable: true }, 'read', rules);
+  assert.equal(open({ ...otherForm, 'sec-fetch-dest': 'document' }), undefined);
+  assert.equal(open(plain), undefined);
+  for (const dest of ['iframe', 'frame', 'object', 'embed'])
+    assert.match(open({ ...otherForm, 'sec-fetch-dest': dest }) ?? 'allowed', /another site/);
+});

@@ -117,8 +117,14 @@ suite('every route of the web process', () => {
     const page = { host: 'localhost:11092', 'user-agent': 'Mozilla/5.0', origin: 'http://other.example' };
     const form = { ...page, 'sec-fetch-site': 'cross-site', 'sec-fetch-mode': 'navigate' };
     for (const [method, url] of routes) {
-      assert.match(await ask(method, url, page), /^403 .*another site/, `${method} ${url}`);
-      if (method !== 'GET') assert.match(await ask(method, url, form), /^403 .*another site/, `${method} ${url}`);
+      assert.match(
+        await ask(method, url, { ...form, 'sec-fetch-dest': 'iframe' }),
+        /^403 .*another site/,
+        `${method} ${url}`,
+      );
+      if (method === 'GET' && (url === '/' || url.startsWith('/assets/'))) continue;
+      for (const headers of [page, { ...form, 'sec-fetch-dest': 'document' }])
+        assert.match(await ask(method, url, headers), /^403 .*another site/, `${method} ${url}`);
     }
   });
 
