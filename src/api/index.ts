@@ -24,7 +24,7 @@ export {
   visibleStorage,
 } from './cluster-facts.ts';
 export type { Access, AnyApiHandler, ApiHandler, SupportedApi } from './handler.ts';
-export type { Login, LoginAnswer } from './login.ts';
+export { type Login, type LoginAnswer, STATED_ADDRESS_TAG } from './login.ts';
 export { NodeRequestError, type NodeRequests } from './node-requests.ts';
 export type { Principal, RequestContext } from './request-context.ts';
 export {

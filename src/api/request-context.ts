@@ -23,9 +23,12 @@ export interface RequestContext {
   readonly correlationId: number;
   /** '' when the client sent null. */
   readonly clientId: string;
+  /** For a request of a web process, the address of its user. */
   readonly clientHost: string;
   /** For whom the client claims to act; see AuditActor. */
   readonly forwardedFor?: string | undefined;
+  /** Unchecked; see Login. */
+  readonly statedAddress?: string | undefined;
   readonly connectionId: string;
   /** A WeakMap key for what a handler keeps about the connection. Undefined for a request of another node. */
   readonly connection?: object;

@@ -30,6 +30,7 @@ import { ClusterUsers } from './security/cluster-users.ts';
 import { ConsoleSessions } from './security/console-sessions.ts';
 import { DelegationTokens } from './security/delegation-tokens.ts';
 import { type PasswordCheck, ServedListeners } from './security/served-listeners.ts';
+import { StatedAddresses } from './security/stated-addresses.ts';
 import { type PartitionDeliveries, partitionDeliveries } from './share/partition-deliveries.ts';
 import { ShareGroups, type ShareOptions } from './share/share-groups.ts';
 import { ClientTelemetry } from './telemetry/client-telemetry.ts';
@@ -70,11 +71,12 @@ export interface BrokerOptions {
 }
 
 /** A user who has authenticated without a Kafka connection. */
-type OutsideUser = Pick<Principal, 'name' | 'groups'>;
+type OutsideUser = Pick<Principal, 'name' | 'groups'> & { readonly host: string };
 
 interface Logins {
   readonly users: Pick<ClusterUsers, 'hasPassword' | 'passwordsOf' | 'secret' | 'sha256Credential'>;
   readonly sessions: ConsoleSessions;
+  readonly addresses: Pick<StatedAddresses, 'key'>;
 }
 
 /** The Kafka server of a node: its listener, connections and handlers. */
@@ -95,17 +97,14 @@ export interface Broker {
   connections(): Iterable<BrokerConnection>;
   /** Checks passwords with the settings of a port that is no listener for clients of Kafka. Throws ConfigError. */
   passwords(listener: string): PasswordCheck;
-  /**
-   * Whether a user who has authenticated without a Kafka connection may do this, by default from this machine. Refusals
-   * are in the audit log.
-   */
-  allows(user: OutsideUser, operation: AclOperation, resource: AclResource, name: string, host?: string): boolean;
+  /** Whether a user who has authenticated without a Kafka connection may do this. Refusals are in the audit log. */
+  allows(user: OutsideUser, operation: AclOperation, resource: AclResource, name: string): boolean;
   /**
    * Checks a permission without writing to the audit log, for showing what a user may do. `name` null: on any resource
    * of the kind.
    */
   permits(user: OutsideUser, operation: AclOperation, resource: AclResource, name: string | null): boolean;
-  /** The users with a password, and the sessions of the console. */
+  /** The users with a password, the sessions of the console, and the key with which it states addresses. */
   logins(): Logins;
   /** The records that a share group has in delivery, in the partitions that this node leads. */
   shareDeliveries(groupId: string): readonly PartitionDeliveries[];
@@ -197,8 +196,19 @@ class KafkaBroker implements Broker {
     const quotas = new ClientQuotas(this.#services);
     this.#quotas = quotas;
     const sessions = new ConsoleSessions(this.#services);
-    this.#logins = { users, sessions };
-    const listeners = new ServedListeners({ config, users, tokens, sessions, metrics: this.metrics, clock, logger });
+    const addresses = new StatedAddresses(this.#services.nodeId, this.#services.transport);
+    this.#logins = { users, sessions, addresses };
+    const listeners = new ServedListeners({
+      config,
+      users,
+      tokens,
+      sessions,
+      addresses,
+      quotas,
+      metrics: this.metrics,
+      clock,
+      logger,
+    });
     this.#listeners = listeners;
     this.#listedBrokers = new ListedBrokers(this.#services);
     const services: HandlerServices = {
@@ -276,7 +286,7 @@ class KafkaBroker implements Broker {
     return this.#logins;
   }
 
-  allows(user: OutsideUser, operation: AclOperation, resource: AclResource, name: string, host = '127.0.0.1'): boolean {
+  allows({ host, ...user }: OutsideUser, operation: AclOperation, resource: AclResource, name: string): boolean {
     const authorizer = this.#options.authorizer ?? this.#acls?.authorizer;
     const client = { principal: { ...user, type: 'User' }, host };
     const isAllowed = authorizer?.allows(client, operation, resource, name) ?? true;
@@ -284,9 +294,14 @@ class KafkaBroker implements Broker {
     return isAllowed;
   }
 
-  permits(user: OutsideUser, operation: AclOperation, resource: AclResource, name: string | null): boolean {
+  permits(
+    { host, ...user }: OutsideUser,
+    operation: AclOperation,
+    resource: AclResource,
+    name: string | null,
+  ): boolean {
     const authorizer = this.#options.authorizer ?? this.#acls?.authorizer;
-    const client = { principal: { ...user, type: 'User' }, host: '127.0.0.1' };
+    const client = { principal: { ...user, type: 'User' }, host };
     return authorizer?.allows(client, operation, resource, name) ?? true;
   }
 

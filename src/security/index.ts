@@ -63,6 +63,7 @@ export {
   scramCredentialOf,
 } from './sasl/scram.ts';
 export { type ScramToken, ScramTokenExchange } from './sasl/scram-tokens.ts';
+export { isSignedWith, readStatedAddress, stateAddress } from './sasl/stated-address.ts';
 export { readCredential, writeCredential } from './sasl/stored-credential.ts';
 export { isSecureFolder, noteBootstrap, secureNode, secureSettings } from './setup/secure-folder.ts';
 export { certificateOwner } from './tls/certificate-owner.ts';

@@ -9,7 +9,14 @@ async function loggedIn(remainingMs: number): Promise<SaslLogin> {
   const identity = { user: 'billing', expiresMs: clock.wallMs() + remainingMs };
   const exchange = { next: async () => ({ kind: 'done', reply: Buffer.alloc(0), identity }) as const };
   const mechanisms = new Map([['OAUTHBEARER', () => exchange]]);
-  const options = { clock, mechanisms, lifetimeMsMax: () => 0, failureDelayMs: () => 0, onLogin: () => {} };
+  const options = {
+    clock,
+    mechanisms,
+    lifetimeMsMax: () => 0,
+    failureDelayMs: () => 0,
+    onLogin: () => {},
+    checkAddress: async () => '',
+  };
   const login = new SaslLogin(options, '127.0.0.1', () => {});
   login.handshake('OAUTHBEARER', false);
   await login.authenticate(Buffer.alloc(0));

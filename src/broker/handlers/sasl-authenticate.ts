@@ -20,7 +20,7 @@ export function saslAuthenticateHandler(): ApiHandler<SaslAuthenticateRequest, S
         const errorMessage = 'This listener has no authentication: connect with security.protocol=PLAINTEXT.';
         return { errorCode: ErrorCode.ILLEGAL_SASL_STATE, errorMessage, authBytes: NOTHING };
       }
-      const answer = await login.authenticate(authBytes);
+      const answer = await login.authenticate(authBytes, context.statedAddress);
       if (answer.errorCode !== ErrorCode.NONE) context.onSent(() => context.disconnect?.());
       return answer;
     },

@@ -12,7 +12,7 @@ export interface ServedListener {
   /** Undefined: connections are not encrypted. */
   readonly tls?: TlsEndpoint | undefined;
   /** Begins the authentication of a connection from `host`; undefined if clients do not authenticate. */
-  readonly login?: ((host: string, setPrincipal: (principal: Principal) => void) => SaslLogin) | undefined;
+  readonly login?: ((host: string, identify: (principal: Principal, host: string) => void) => SaslLogin) | undefined;
   /**
    * The client's principal before SASL authentication, such as the subject of its certificate. Default: ANONYMOUS, as
    * in Kafka. A string is the reason for rejecting the client.

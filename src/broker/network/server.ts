@@ -231,8 +231,9 @@ export class NetworkServer {
     const local = `${plainAddress(socket.localAddress)}:${socket.localPort}`;
     const id = `${local}-${address}:${port}-${this.#accepted++}`;
     const client = new Client(id, address, listener.name, principal, authorizer);
-    client.login = listener.login?.(address, (identity) => {
+    client.login = listener.login?.(address, (identity, host) => {
       client.principal = identity;
+      client.host = host;
       if (pending !== undefined) this.#admission.forget(pending);
     });
     const connection = new Connection(socket, this.#shared, client);
@@ -250,7 +251,7 @@ export class NetworkServer {
     if (!this.#connections.delete(connection)) return;
     const pending = this.#pendingLogins.get(connection);
     if (pending !== undefined) this.#admission.forget(pending);
-    this.#admission.leave(connection.client.host, connection.client.listener);
+    this.#admission.leave(connection.client.address, connection.client.listener);
     this.#options.metrics.connectionsOpen = this.#admission.open;
     if (this.#connections.size === 0) this.#onLastClosed?.();
   }

@@ -25,7 +25,10 @@ const ALL_OPERATIONS: Readonly<Record<AclResource, number>> = {
 /** The client of one connection: who it is, what it may do, and whether it still waits for responses. */
 export class Client {
   readonly connectionId: string;
-  readonly host: string;
+  /** The address of the other end of the connection. */
+  readonly address: string;
+  /** The address for ACLs and the audit: `address`, or that of the user for whom a web process has logged in. */
+  host: string;
   readonly listener: string;
   /** The client's identity; changes when it authenticates. */
   principal: Principal;
@@ -52,6 +55,7 @@ export class Client {
     authorizer: Authorizer | undefined,
   ) {
     this.connectionId = connectionId;
+    this.address = host;
     this.host = host;
     this.listener = listener;
     this.principal = principal;

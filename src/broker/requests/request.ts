@@ -20,6 +20,8 @@ export class Request implements RequestContext, TransferableBuffer {
   response: unknown;
   /** See RequestContext. */
   forwardedFor: string | undefined;
+  /** See RequestContext. */
+  statedAddress: string | undefined;
   /** How long its handler has kept the event loop busy before it first waited; 0 if nobody asks. */
   busyMs = 0;
   /** See RequestContext.letNextBegin. */

@@ -1,4 +1,4 @@
-import { FORWARDED_FOR_TAG } from '../../api/index.ts';
+import { FORWARDED_FOR_TAG, STATED_ADDRESS_TAG } from '../../api/index.ts';
 import { ApiKey, type ApiVersionsRequest, ErrorCode, Reader, Writer } from '../../protocol/index.ts';
 import type { Client } from './client.ts';
 import type { RequestFailures } from './failures.ts';
@@ -58,11 +58,10 @@ export class RequestSteps {
     }
     const clientIdEnd = readClientId(client, frame);
     const body = new Reader(frame, { position: clientIdEnd });
-    const forwardedFor = isSupported && route.api.requestHeaderVersion(version) >= 2 ? readTags(body) : undefined;
+    const request = new Request(client, route, version, correlationId, body, frame.length, receivedMs);
+    if (isSupported && route.api.requestHeaderVersion(version) >= 2) readTags(body, request);
     route.metrics.requests++;
     route.metrics.bytesIn += frame.length;
-    const request = new Request(client, route, version, correlationId, body, frame.length, receivedMs);
-    request.forwardedFor = forwardedFor;
     return request;
   }
 
@@ -154,18 +153,16 @@ function readClientId(client: Client, frame: Buffer): number {
   return end;
 }
 
-/** Reads the tagged fields of a header. Returns for whom the client claims to act, if it says so. */
-function readTags(header: Reader): string | undefined {
-  let forwardedFor: string | undefined;
+/** Reads the tagged fields of a header, which say for whom the client claims to act. */
+function readTags(header: Reader, request: Request): void {
   for (let left = header.tagCount(); left > 0; left--) {
     const tag = header.uvarint();
     const end = header.tagEnd();
-    if (tag === FORWARDED_FOR_TAG) {
-      forwardedFor = header.compactString();
-      header.expectTagEnd(end);
-    } else header.skipTo(end);
+    if (tag === FORWARDED_FOR_TAG) request.forwardedFor = header.compactString();
+    else if (tag === STATED_ADDRESS_TAG) request.statedAddress = header.compactString();
+    else header.skipTo(end);
+    header.expectTagEnd(end);
   }
-  return forwardedFor;
 }
 
 /** Whether the handler does not support the version. Only ApiVersions requests get that far with such a version. */

@@ -86,16 +86,27 @@ export class ClientQuotas implements Quotas {
 
   /** Counts a connection of the address. Above 0: it must be refused, after this time in milliseconds. */
   claimConnection(address: string): number {
-    if (this.#quotas.size === 0) return 0;
-    const key = QuotaKey.Connections;
-    const rate =
-      this.#addressRates.get(addressKey(address) ?? '') ?? this.#quotas.get(entityName({ ip: null }))?.get(key);
-    if (rate === undefined) return 0;
-    const quota = { counter: `${key}\0${address}`, key, rate };
+    const quota = this.#connectionQuota(address);
+    if (quota === undefined) return 0;
     const excessMs = this.#count(quota, 1);
     // Refused connections do not count, or a client that tries often enough would never get in.
     if (excessMs > 0) this.#count(quota, -1);
     return excessMs;
+  }
+
+  /** Counts a connection for the user of a web process, instead of its node. Returns what `claimConnection` does. */
+  moveConnection(from: string, to: string): number {
+    const counted = this.#connectionQuota(from);
+    if (counted !== undefined) this.#count(counted, -1);
+    return this.claimConnection(to);
+  }
+
+  #connectionQuota(address: string): Quota | undefined {
+    if (this.#quotas.size === 0) return undefined;
+    const key = QuotaKey.Connections;
+    const rate =
+      this.#addressRates.get(addressKey(address) ?? '') ?? this.#quotas.get(entityName({ ip: null }))?.get(key);
+    return rate === undefined ? undefined : { counter: `${key}\0${address}`, key, rate };
   }
 
   /**

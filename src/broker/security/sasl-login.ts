@@ -18,6 +18,8 @@ export interface SaslLoginOptions {
   /** How long a refused client waits for the response (connection.failed.authentication.delay.ms). */
   readonly failureDelayMs: () => number;
   readonly clock: Clock;
+  /** Resolves with the address that a client at `host` states for its user. Rejects with SaslError or InvalidRequest. */
+  readonly checkAddress: (stated: string, host: string) => Promise<string>;
   /** Called after each authentication attempt; `host` and `failure` are for the log. */
   readonly onLogin: (mechanism: string, host: string, failure: string | undefined) => void;
 }
@@ -25,8 +27,9 @@ export interface SaslLoginOptions {
 /** The SASL authentication of one connection, on a listener that requires it. */
 export class SaslLogin implements Login {
   readonly #options: SaslLoginOptions;
-  readonly #host: string;
-  readonly #setPrincipal: (principal: Principal) => void;
+  readonly #identify: (principal: Principal, host: string) => void;
+  #host: string;
+  #hasStatedAddress = false;
   #mechanism: string | undefined;
   #exchange: SaslExchange | undefined;
   #isBare = false;
@@ -37,10 +40,10 @@ export class SaslLogin implements Login {
   #hasFailed = false;
   #isAnswering = false;
 
-  constructor(options: SaslLoginOptions, host: string, setPrincipal: (principal: Principal) => void) {
+  constructor(options: SaslLoginOptions, host: string, identify: (principal: Principal, host: string) => void) {
     this.#options = options;
     this.#host = host;
-    this.#setPrincipal = setPrincipal;
+    this.#identify = identify;
   }
 
   /** Whether a client has authenticated on this connection. */
@@ -82,12 +85,16 @@ export class SaslLogin implements Login {
     return { errorCode: ErrorCode.NONE, mechanisms };
   }
 
-  async authenticate(message: Buffer): Promise<LoginAnswer> {
+  async authenticate(message: Buffer, statedAddress?: string): Promise<LoginAnswer> {
     const exchange = this.#exchange;
     if (exchange === undefined) {
       return refused(ErrorCode.ILLEGAL_SASL_STATE, 'SaslHandshake must name a mechanism first.');
     }
     try {
+      if (statedAddress !== undefined && !this.#hasStatedAddress) {
+        this.#host = await this.#options.checkAddress(statedAddress, this.#host);
+        this.#hasStatedAddress = true;
+      }
       const step = await exchange.next(message);
       const success = { errorCode: ErrorCode.NONE, errorMessage: null, authBytes: step.reply };
       if (step.kind === 'continue') return { ...success, sessionLifetimeMs: 0 };
@@ -123,7 +130,7 @@ export class SaslLogin implements Login {
     this.#exchange = undefined;
     this.#user = user;
     this.#hasEnded = hasEnded;
-    this.#setPrincipal({ type: 'User', name: user, ...(hasToken && { hasToken }), ...(groups && { groups }) });
+    this.#identify({ type: 'User', name: user, ...(hasToken && { hasToken }), ...(groups && { groups }) }, this.#host);
     onLogin(this.#mechanism!, this.#host, undefined);
     const limits = [
       lifetimeMsMax(this.#mechanism!),

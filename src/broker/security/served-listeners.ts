@@ -13,22 +13,29 @@ import {
 import type { RequestMetrics } from '../metrics.ts';
 import type { ServedListener } from '../network/served-listener.ts';
 import { TlsEndpoint } from '../network/tls-endpoint.ts';
+import { InvalidRequest } from '../requests/invalid-request.ts';
 import { CertificateExpiry } from './certificate-expiry.ts';
 import { certificateIdentity } from './certificate-identity.ts';
+import type { ClientQuotas } from './client-quotas.ts';
 import type { ClusterUsers } from './cluster-users.ts';
 import type { ConsoleSessions } from './console-sessions.ts';
 import type { DelegationTokens } from './delegation-tokens.ts';
 import { SaslLogin, type SaslLoginOptions } from './sasl-login.ts';
 import { passwordCheck, saslMechanism } from './sasl-mechanisms.ts';
+import type { StatedAddresses } from './stated-addresses.ts';
 
 /** How often the files of certificates and the age of issuers' keys are looked at. */
 const RENEWAL_CHECK_MS = 10_000;
+/** As in Kafka, a connection beyond the quota of its address is closed after at most this time. */
+const QUOTA_PAUSE_MS_MAX = 1_000;
 
 interface Services {
   readonly config: LiveConfig;
   readonly users: ClusterUsers;
   readonly tokens: DelegationTokens;
   readonly sessions: ConsoleSessions;
+  readonly addresses: StatedAddresses;
+  readonly quotas: Pick<ClientQuotas, 'moveConnection'>;
   readonly metrics: RequestMetrics;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -127,7 +134,7 @@ export class ServedListeners {
   }
 
   #login(listener: string): ServedListener['login'] {
-    const { config, users, tokens, sessions, clock, logger } = this.#services;
+    const { config, users, tokens, sessions, addresses, quotas, clock, logger } = this.#services;
     const keysOf = (source: KeySource): IssuerKeys => {
       const keys = new IssuerKeys(source, clock, logger);
       this.#issuers.push(keys);
@@ -141,9 +148,16 @@ export class ServedListeners {
       unlisted: new Map([[SESSION_MECHANISM, sessions.mechanism]]),
       // A session needs no re-authentication: it is checked for each request.
       lifetimeMsMax: (mechanism) => logins.find((each) => each.mechanism === mechanism)?.lifetimeMsMax ?? 0,
+      async checkAddress(stated, from) {
+        const host = await addresses.check(stated);
+        const pauseMs = quotas.moveConnection(from, host);
+        if (pauseMs === 0) return host;
+        await sleep(clock, Math.min(pauseMs, QUOTA_PAUSE_MS_MAX));
+        throw new InvalidRequest(`its user at ${host} exceeds the quota connection_creation_rate`);
+      },
       ...this.#reports(listener),
     };
-    return (host, setPrincipal) => new SaslLogin(options, host, setPrincipal);
+    return (host, identify) => new SaslLogin(options, host, identify);
   }
 
   /** The options for delaying, counting and logging authentication attempts on a listener. */

@@ -1,8 +1,8 @@
 import { connect, isIP, type NetConnectOpts, type Socket } from 'node:net';
-import { FORWARDED_FOR_TAG } from '../../api/index.ts';
+import { FORWARDED_FOR_TAG, STATED_ADDRESS_TAG } from '../../api/index.ts';
 import { formatAddress, forwardedFor } from '../../base/index.ts';
 import { apiVersionsApi } from '../../protocol/generated/api-versions.ts';
-import { type Api, ErrorCode, Reader, Writer } from '../../protocol/index.ts';
+import { type Api, ApiKey, ErrorCode, Reader, Writer } from '../../protocol/index.ts';
 import { BrokerUnavailableError, type Failure, KafkaError } from '../errors.ts';
 import { AnswerReader } from './answer-reader.ts';
 import type { ClientLogin, ConnectionSecurity } from './connection-security.ts';
@@ -85,13 +85,15 @@ export class BrokerConnection {
   readonly #host: string;
   readonly #socket: Socket;
   readonly #clientId: string;
+  readonly #statedAddress: string | undefined;
   readonly #waiting = new Map<number, Waiting>();
   #versions: ReadonlyMap<number, { readonly minVersion: number; readonly maxVersion: number }> = new Map();
   #correlationId = 0;
   #failure: BrokerUnavailableError | undefined;
   #renewal: { readonly dueMs: number; done?: Promise<void> } | undefined;
 
-  private constructor({ host, port }: BrokerAddress, socket: Socket, clientId: string) {
+  private constructor({ host, port }: BrokerAddress, socket: Socket, clientId: string, statedAddress?: string) {
+    this.#statedAddress = statedAddress;
     this.address = formatAddress(host, port);
     this.#host = host;
     this.#clientId = clientId;
@@ -146,7 +148,7 @@ export class BrokerConnection {
         );
       });
       socket.setTimeout(0);
-      const connection = new BrokerConnection({ host, port }, socket, clientId);
+      const connection = new BrokerConnection({ host, port }, socket, clientId, security.statedAddress);
       try {
         await connection.#askVersions();
         if (security.login !== undefined) await connection.#logIn(security.login);
@@ -247,7 +249,7 @@ export class BrokerConnection {
     writer.int16(version);
     writer.int32(correlationId);
     writer.nullableString(this.#clientId);
-    if (api.requestHeaderVersion(version) >= 2) writeHeaderTags(writer);
+    if (api.requestHeaderVersion(version) >= 2) writeHeaderTag(writer, ...this.#headerTag(api.apiKey));
     api.writeRequest(writer, body, version);
     const hasResponse = api.name !== 'Produce' || (body as { readonly acks: number }).acks !== 0;
     const timer = setTimeout(() => this.#fail('silent', `no answer in ${timeoutMs} ms`), timeoutMs);
@@ -267,6 +269,12 @@ export class BrokerConnection {
     }
   }
 
+  #headerTag(apiKey: number): [tag: number, text: string | undefined] {
+    return apiKey === ApiKey.SaslAuthenticate
+      ? [STATED_ADDRESS_TAG, this.#statedAddress]
+      : [FORWARDED_FOR_TAG, forwardedFor.getStore()];
+  }
+
   #fail(failure: Failure, detail: string): void {
     this.#failure ??= new BrokerUnavailableError(this.address, failure, detail);
     this.#socket.destroy();
@@ -275,11 +283,10 @@ export class BrokerConnection {
   }
 }
 
-function writeHeaderTags(writer: Writer): void {
-  const visitor = forwardedFor.getStore();
-  writer.uvarint(visitor === undefined ? 0 : 1);
-  if (visitor === undefined) return;
-  const mark = writer.beginTag(FORWARDED_FOR_TAG);
-  writer.compactString(visitor);
+function writeHeaderTag(writer: Writer, tag: number, text: string | undefined): void {
+  writer.uvarint(text === undefined ? 0 : 1);
+  if (text === undefined) return;
+  const mark = writer.beginTag(tag);
+  writer.compactString(text);
   writer.endTag(mark);
 }

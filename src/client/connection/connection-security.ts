@@ -64,6 +64,8 @@ export async function accessTokenOf({ token }: TokenLogin, host: string): Promis
 export interface ConnectionSecurity {
   readonly tls?: ConnectionOptions;
   readonly login?: ClientLogin;
+  /** Only for a web process: the signed address of its user, which is sent with the login. */
+  readonly statedAddress?: string;
   /** Where to connect instead of an advertised `host:port`. The certificate must still name the advertised host. */
   readonly detours?: Readonly<Record<string, { readonly host: string; readonly port: number }>>;
 }

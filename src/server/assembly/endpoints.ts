@@ -111,7 +111,7 @@ export async function serveWeb(
       logger: loggerOf('web'),
       audit: parts.audit,
       auditLogger: () => loggerOf('audit'),
-      address: () => webAddress(options, ports.web!, config, addresses, listeners),
+      address: () => webAddress(options, ports.web!, config, addresses, listeners, broker.logins().addresses.key),
       advertisedHost: listeners[0]!.host,
       isPersistent: dataDir !== undefined,
       metricsPort: httpPort,

@@ -10,7 +10,7 @@ export function metricsLogin(broker: Broker, listener: string | undefined): Http
   const isPasswordOf = broker.passwords(listener);
   return async (user, password, host) => {
     if (!(await isPasswordOf(user, password, host))) return 'wrong';
-    const isAllowed = broker.allows({ name: user }, AclOperation.Describe, AclResource.Cluster, CLUSTER_RESOURCE, host);
+    const isAllowed = broker.allows({ name: user, host }, AclOperation.Describe, AclResource.Cluster, CLUSTER_RESOURCE);
     return isAllowed ? 'accepted' : 'forbidden';
   };
 }

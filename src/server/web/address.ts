@@ -15,6 +15,7 @@ export function webAddress(
   config: ServerConfig,
   bound: readonly AddressInfo[],
   advertised: readonly { readonly host: string; readonly port: number }[],
+  addressKey: string,
 ): Pick<NodeFacts, 'kafka' | 'login'> {
   const { address, port: boundPort } = bound[listener]!;
   const boundHost = address === '::' || address === '0.0.0.0' ? 'localhost' : address;
@@ -29,5 +30,8 @@ export function webAddress(
       { host: boundHost, port: portOf(boundPort, index + 1) },
     ]),
   );
-  return { kafka: { host, port }, login: { listener: name, isEncrypted: protocol === 'SASL_SSL', detours } };
+  return {
+    kafka: { host, port },
+    login: { listener: name, isEncrypted: protocol === 'SASL_SSL', detours, addressKey },
+  };
 }

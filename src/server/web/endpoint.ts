@@ -1,7 +1,7 @@
 import { createServer } from 'node:net';
 import { backoffMs, formatAddress, type Listening, type Logger, listenOn, version } from '../../base/index.ts';
 import { memoryPlan, type ServerConfig, type ServerOptions } from '../../config/index.ts';
-import type { NodeFacts, WebUser } from '../../web/api/index.ts';
+import type { NodeFacts, RemoteUser } from '../../web/api/index.ts';
 import { checkNotServed } from '../node/port-check.ts';
 import type { WebPlan } from '../ports/port-plan.ts';
 import { addressError } from '../start-error.ts';
@@ -26,7 +26,7 @@ const IDLE_MS = 600_000;
  */
 export class WebEndpoint {
   readonly #facts: () => NodeFacts;
-  readonly #answersFor: (user: WebUser | undefined) => WebAnswers;
+  readonly #answersFor: (user: RemoteUser | undefined) => WebAnswers;
   readonly #logger: Logger;
   readonly #idleMs: number;
   /** Version of the files that this server was started from. */
@@ -46,7 +46,7 @@ export class WebEndpoint {
 
   constructor(
     facts: () => NodeFacts,
-    answersFor: (user: WebUser | undefined) => WebAnswers,
+    answersFor: (user: RemoteUser | undefined) => WebAnswers,
     logger: Logger,
     idleMs = IDLE_MS,
   ) {

@@ -1,7 +1,7 @@
 import { AclOperation, AclResource, CLUSTER_RESOURCE } from '../../api/index.ts';
 import { HttpError } from '../../base/index.ts';
 import type { Broker } from '../../broker/index.ts';
-import type { NodeQuestions, WebUser } from '../../web/api/index.ts';
+import type { NodeQuestions, RemoteUser } from '../../web/api/index.ts';
 import type { WebAnswers } from './process.ts';
 import { allowedOperations } from './user-operations.ts';
 
@@ -40,6 +40,7 @@ const PERMISSIONS: Permissions = {
   emptiedGroups: () => 'none',
   unsearchableTopics: () => 'none',
   analyzer: () => 'none',
+  timeFields: () => 'none',
   relay: () => 'none',
   searchable: () => 'none',
   vectorTopics: () => 'none',
@@ -70,7 +71,7 @@ const PERMISSIONS: Permissions = {
 export function answerUser(
   answers: WebAnswers,
   broker: Pick<Broker, 'allows' | 'permits'>,
-  user: WebUser,
+  user: RemoteUser,
   topicOf: TopicOf,
 ): WebAnswers {
   const mayChangeCluster = (): boolean =>

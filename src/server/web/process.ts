@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { constants, getPriority, setPriority } from 'node:os';
 import { Channel, forkProgram, type Logger, onChildEnd } from '../../base/index.ts';
-import type { FromWeb, NodeFacts, NodeQuestions, ServerMethods, ToWeb, WebUser } from '../../web/api/index.ts';
+import type { FromWeb, NodeFacts, NodeQuestions, RemoteUser, ServerMethods, ToWeb } from '../../web/api/index.ts';
 import { failureOf, LastOutput } from './failure.ts';
 import { refuse, type Unread } from './refusal.ts';
 
@@ -42,7 +42,7 @@ export type WebAnswers = {
 export interface WebProcessOptions {
   readonly facts: NodeFacts;
   /** Returns the request handlers for a user; `user` is undefined for requests without an authenticated user. */
-  readonly answersFor: (user: WebUser | undefined) => WebAnswers;
+  readonly answersFor: (user: RemoteUser | undefined) => WebAnswers;
   readonly logger: Logger;
   /** Heap limit of the process, which V8 applies to each of its workers too. */
   readonly heapMegabytes: number;

@@ -39,7 +39,7 @@ export type {
   WebHost,
   WebServices,
 } from './services.ts';
-export type { BrowserSession, SessionQuestions, SignedInUser, WebUser } from './session-questions.ts';
+export type { BrowserSession, RemoteUser, SessionQuestions, SignedInUser, WebUser } from './session-questions.ts';
 export { Slots } from './slots.ts';
 export type { ValidatorHost, ValidatorMethods, ValidatorStart } from './validator-messages.ts';
 export { type VectorChunk, type VectorPeer, type VectorTopic, vectorsFolder } from './vectors.ts';

@@ -1,6 +1,6 @@
 import type { ChannelMessage, LogFields } from '../../base/index.ts';
 import type { ClusterAddress, ConnectionSecurity } from '../../client/index.ts';
-import type { WebUser } from './session-questions.ts';
+import type { RemoteUser } from './session-questions.ts';
 
 /** Authentication of the console: users log in with the names and passwords of Kafka clients. */
 export interface WebLogin {
@@ -10,6 +10,8 @@ export interface WebLogin {
   readonly isEncrypted: boolean;
   /** Local addresses of this node's event loops, used if their advertised addresses are unreachable from here. */
   readonly detours?: ConnectionSecurity['detours'];
+  /** Signs the addresses of users for the brokers. It must not leave the web process. */
+  readonly addressKey: string;
 }
 
 /** Information about the server that started the web process. */
@@ -48,7 +50,7 @@ export interface ServerMethods {
   readonly ask: (question: {
     readonly name: string;
     readonly parameter: unknown;
-    readonly user?: WebUser | undefined;
+    readonly user?: RemoteUser | undefined;
   }) => unknown;
 }
 

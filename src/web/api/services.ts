@@ -1,7 +1,7 @@
 import type { AuditActor, AuditChange, ClusterFacts, DiagnosisInput, UploadState } from '../../api/index.ts';
 import type { Logger } from '../../base/index.ts';
 import type { KafkaClient } from '../../client/index.ts';
-import type { AnalyzerName, LiveConfig } from '../../config/index.ts';
+import type { AnalyzerName, LiveConfig, TimeFields } from '../../config/index.ts';
 import type { SchemaSource } from '../../schemas/index.ts';
 import type { ClientConnections, CommitTime, GroupJoin, LagSample, ShareDeliveries } from './group-facts.ts';
 import type { MissingHistory, NodeHistory } from './history.ts';
@@ -9,7 +9,7 @@ import type { IcebergQuestions } from './iceberg.ts';
 import type { Instances } from './instances.ts';
 import type { NodeFacts } from './parent-messages.ts';
 import type { SearchablePartition } from './searchable.ts';
-import type { SessionQuestions, WebUser } from './session-questions.ts';
+import type { RemoteUser, SessionQuestions } from './session-questions.ts';
 import type { VectorQuestions } from './vectors.ts';
 
 /** The server process that this web process belongs to. */
@@ -22,7 +22,7 @@ export interface LocalNode {
   ask<Name extends keyof NodeQuestions>(
     name: Name,
     parameter: NodeQuestions[Name]['parameter'],
-    user?: WebUser,
+    user?: RemoteUser,
   ): Promise<NodeQuestions[Name]['answer']>;
 }
 
@@ -67,6 +67,8 @@ export interface NodeQuestions extends SessionQuestions, IcebergQuestions, Vecto
   readonly unsearchableTopics: { readonly parameter: readonly string[]; readonly answer: readonly string[] };
   /** The analyzer of a topic. A user who may search it need not have the right to describe its settings. */
   readonly analyzer: { readonly parameter: string; readonly answer: AnalyzerName };
+  /** The setting `time.fields` of a topic. */
+  readonly timeFields: { readonly parameter: string; readonly answer: TimeFields };
   /** A group's lag in the last hour, from all nodes that coordinated it. Includes topics that the user may not see. */
   readonly lagSamples: { readonly parameter: string; readonly answer: readonly LagSample[] };
   /** In-flight records of a share group. Omits the partitions of nodes that do not respond. */
@@ -114,7 +116,7 @@ export interface WebHost {
 export interface WebServices extends Pick<WebHost, 'schemas' | 'config' | 'logger'> {
   readonly host: WebHost;
   /** Undefined without authentication. */
-  readonly user?: WebUser | undefined;
+  readonly user?: RemoteUser | undefined;
   readonly node: LocalNode;
   /** Authenticated as the user, so that the brokers apply the ACLs. */
   readonly kafka: KafkaClient;

@@ -8,6 +8,11 @@ export interface WebUser {
   readonly groups: readonly string[];
 }
 
+/** A user, and the address that a request comes from. */
+export interface RemoteUser extends WebUser {
+  readonly host: string;
+}
+
 /** A user who has signed in with a browser. */
 export interface SignedInUser extends WebUser {
   readonly displayName: string;

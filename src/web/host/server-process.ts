@@ -5,10 +5,10 @@ import type {
   LocalNode,
   LogSeverity,
   NodeFacts,
+  RemoteUser,
   ServerMethods,
   ToWeb,
   WebProtocol,
-  WebUser,
 } from '../api/index.ts';
 
 /** Timeout for a request to the server process. */
@@ -61,7 +61,7 @@ export class ServerProcess {
   }
 
   #node(facts: NodeFacts): LocalNode {
-    const ask = async (name: string, parameter: unknown, user?: WebUser): Promise<unknown> => {
+    const ask = async (name: string, parameter: unknown, user?: RemoteUser): Promise<unknown> => {
       const late = new AbortController();
       const timer = setTimeout(() => late.abort(new Error(`the server does not answer "${name}"`)), ANSWER_MS_MAX);
       return this.#channel.call('ask', { name, parameter, user }, late.signal).finally(() => clearTimeout(timer));

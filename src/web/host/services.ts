@@ -1,7 +1,14 @@
 import type { Logger } from '../../base/index.ts';
 import { type ClusterAddress, KafkaClient } from '../../client/index.ts';
 import { ServerConfig } from '../../config/index.ts';
-import { Instances, type LocalNode, nodeNetwork, type WebHost, type WebServices, type WebUser } from '../api/index.ts';
+import {
+  Instances,
+  type LocalNode,
+  nodeNetwork,
+  type RemoteUser,
+  type WebHost,
+  type WebServices,
+} from '../api/index.ts';
 import { SchemaStore } from '../registry/index.ts';
 
 const CLIENT_ID = 'chronik-console';
@@ -22,7 +29,7 @@ export function createServices(node: LocalNode, logger: Logger): WebServices {
 }
 
 /** `address` includes the user's credentials. */
-export function userServices(host: WebHost, user: WebUser, address: ClusterAddress): WebServices {
+export function userServices(host: WebHost, user: RemoteUser, address: ClusterAddress): WebServices {
   const node: LocalNode = {
     facts: { ...host.facts, kafka: address },
     ask: (name, parameter) => host.ownNode.ask(name, parameter, user),
@@ -30,7 +37,7 @@ export function userServices(host: WebHost, user: WebUser, address: ClusterAddre
   return servicesOf(host, node, new KafkaClient([address], CLIENT_ID), user);
 }
 
-function servicesOf(host: WebHost, node: LocalNode, kafka: KafkaClient, user?: WebUser): WebServices {
+function servicesOf(host: WebHost, node: LocalNode, kafka: KafkaClient, user?: RemoteUser): WebServices {
   const { schemas, config, logger } = host;
   const services: WebServices = {
     host,

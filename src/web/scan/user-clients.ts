@@ -3,7 +3,7 @@ import { MetadataCachingClient } from './metadata-caching-client.ts';
 
 const IDLE_MS = 60_000;
 
-/** The Kafka clients of a worker thread, which serves all users: one for each set of credentials. */
+/** The Kafka clients of a worker thread, which serves all users: one for each login and address. */
 export class UserClients {
   readonly #clientId: string;
   readonly #clients = new Map<string, { readonly kafka: KafkaClient; uses: number; timer?: NodeJS.Timeout }>();
@@ -13,7 +13,7 @@ export class UserClients {
   }
 
   async use<Result>(address: ClusterAddress, work: (kafka: KafkaClient) => Promise<Result>): Promise<Result> {
-    const key = JSON.stringify([address.host, address.port, address.security?.login]);
+    const key = JSON.stringify([address.host, address.port, address.security?.login, address.security?.statedAddress]);
     const client = this.#clients.get(key) ?? { kafka: new MetadataCachingClient([address], this.#clientId), uses: 0 };
     this.#clients.set(key, client);
     clearTimeout(client.timer);

@@ -15,7 +15,7 @@ async function* untilStopped(signal: AbortSignal) {
 test('all logins of a user have the same list of long changes, and other users do not', (t) => {
   const { host } = lonelyServices();
   const [first, second, other] = ['ada', 'ada', 'bob'].map((name) => {
-    const services = userServices(host, { name, groups: [] }, host.facts.kafka);
+    const services = userServices(host, { name, groups: [], host: '10.0.0.1' }, host.facts.kafka);
     t.after(() => services.kafka.close());
     return operationsOf(services);
   });

@@ -7,7 +7,13 @@ import {
 } from '../../../client/index.ts';
 import { type LiveConfig, splitList } from '../../../config/index.ts';
 import { ErrorCode } from '../../../protocol/index.ts';
-import { ownCertificateRefusal, SESSION_MECHANISM, tlsClientOptions, tlsOptions } from '../../../security/index.ts';
+import {
+  ownCertificateRefusal,
+  SESSION_MECHANISM,
+  stateAddress,
+  tlsClientOptions,
+  tlsOptions,
+} from '../../../security/index.ts';
 import type { NodeFacts, WebLogin, WebUser } from '../../api/index.ts';
 import type { Credentials } from './credentials.ts';
 
@@ -18,10 +24,12 @@ const CLIENT_ID = 'chronik-console';
 /** Logs in to the cluster with names and passwords of users, as clients of Kafka do: the brokers decide. */
 export class ClusterLogin {
   readonly #address: ClusterAddress;
+  readonly #nodeId: number;
   readonly #login: WebLogin;
   readonly #config: LiveConfig;
 
-  constructor({ kafka }: NodeFacts, login: WebLogin, config: LiveConfig) {
+  constructor({ kafka, nodeId }: NodeFacts, login: WebLogin, config: LiveConfig) {
+    this.#nodeId = nodeId;
     this.#address = kafka;
     this.#login = login;
     this.#config = config;
@@ -41,21 +49,30 @@ export class ClusterLogin {
   }
 
   /**
-   * Resolves with the address of the cluster for clients of this user, or with undefined if the credentials are
+   * Resolves with the address of the cluster for clients of this user at `host`, or with undefined if the credentials are
    * refused. Rejects if no broker can be asked.
    */
-  async check(credentials: Credentials): Promise<ClusterAddress | undefined> {
+  async check(credentials: Credentials, host: string): Promise<ClusterAddress | undefined> {
     const { detours } = this.#login;
+    const statedAddress = this.#state(host);
     try {
-      // The advertised address comes first, because the way decides which host ACLs see.
-      return await this.#check(credentials, {}).catch((error: unknown) => {
+      return await this.#check(credentials, { statedAddress }).catch((error: unknown) => {
         const isUnreachable = error instanceof BrokerUnavailableError && error.failure === 'refused';
         if (!isUnreachable || detours === undefined) throw error;
-        return this.#check(credentials, { detours });
+        return this.#check(credentials, { statedAddress, detours });
       });
     } catch (error) {
       throw error instanceof BrokerUnavailableError ? new Error(this.#explain(error), { cause: error }) : error;
     }
+  }
+
+  /** A result of `check`, for the same user at `host`. */
+  from(address: ClusterAddress, host: string): ClusterAddress {
+    return { ...address, security: { ...address.security, statedAddress: this.#state(host) } };
+  }
+
+  #state(host: string): string {
+    return stateAddress(this.#login.addressKey, this.#nodeId, host);
   }
 
   #explain({ message, failure }: BrokerUnavailableError): string {

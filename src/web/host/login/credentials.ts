@@ -1,3 +1,4 @@
+import { HttpError, plainAddress } from '../../../base/index.ts';
 import type { BrowserSession } from '../../api/index.ts';
 
 export interface Password {
@@ -17,4 +18,10 @@ export function credentialsOf(authorization: string | undefined): Credentials | 
   const text = Buffer.from(encoded, 'base64').toString();
   const colon = text.indexOf(':');
   return colon < 1 ? undefined : { user: text.slice(0, colon), password: text.slice(colon + 1) };
+}
+
+/** The address of a client as ACLs name it. Throws HttpError: a client without one would escape every Deny for it. */
+export function clientHost(remoteAddress: string | undefined): string {
+  if (remoteAddress === undefined) throw new HttpError(400, 'the client has closed its connection');
+  return plainAddress(remoteAddress);
 }

@@ -4,7 +4,8 @@ import { readCredential } from '../../../security/index.ts';
 import type { PortLogins, PortUser, Proof, WebHost, WebLogin } from '../../api/index.ts';
 import type { LoginParts } from './authentication.ts';
 import { httpsOptions, renewCertificate } from './certificate.ts';
-import type { Session } from './session.ts';
+import { clientHost } from './credentials.ts';
+import type { Visit } from './session.ts';
 
 /** A session ends this long after its last connection. Many clients connect anew for each query. */
 const UNUSED_MS = 60_000;
@@ -44,18 +45,19 @@ export class ConnectionLogins implements PortLogins {
 
   async logIn(address: string | undefined, user: string, given: string | Proof): Promise<PortUser | undefined> {
     const { failures, audit, sessions } = this.#parts;
+    const host = clientHost(address);
     // Right proofs all differ, but those of a pool that connects at once are one guess.
     const password = typeof given === 'string' ? given : given.isRight ? '' : given.proof;
     const check = async (): Promise<true | undefined> =>
-      (typeof given === 'string' ? await sessions.isAccepted({ user, password }) : given.isRight) || undefined;
+      (typeof given === 'string' ? await sessions.isAccepted({ user, password }, host) : given.isRight) || undefined;
     const isRight = await failures.attempt(address, { user, password }, check);
     if (isRight === undefined) return void audit.failedPostgresLogin(address, user);
     const known = this.#shared.get(user);
     const shared = await known?.catch(() => undefined);
-    const found = shared !== undefined && Date.now() < shared.renewMs ? await this.#join(shared) : undefined;
+    const found = shared !== undefined && Date.now() < shared.renewMs ? await this.#join(shared, host) : undefined;
     if (found !== undefined) return found;
     if (this.#shared.get(user) === known) this.#shared.set(user, this.#open(user));
-    const joined = await this.#join(await this.#shared.get(user)!);
+    const joined = await this.#join(await this.#shared.get(user)!, host);
     if (joined === undefined) throw new HttpError(503, 'the password has just changed: connect again');
     return joined;
   }
@@ -74,7 +76,7 @@ export class ConnectionLogins implements PortLogins {
   }
 
   /** Undefined if the session has ended. */
-  async #join(shared: Shared): Promise<PortUser | undefined> {
+  async #join(shared: Shared, host: string): Promise<PortUser | undefined> {
     const { browsers, sessions } = this.#parts;
     const { secret } = shared;
     const release = (): void => {
@@ -85,18 +87,18 @@ export class ConnectionLogins implements PortLogins {
     };
     shared.connections++;
     clearTimeout(shared.timer);
-    let session: Session | undefined;
+    let visit: Visit | undefined;
     try {
       const signedIn = await browsers.find(secret);
-      session = signedIn && (await sessions.find(signedIn.credentials, secret));
+      visit = signedIn && (await sessions.find(signedIn.credentials, host, secret))?.at(host);
     } finally {
-      if (session === undefined) release();
+      if (visit === undefined) release();
     }
-    if (session === undefined) return undefined;
+    if (visit === undefined) return undefined;
     const ended = new AbortController();
-    const forget = session.hold(() => ended.abort());
+    const forget = visit.hold(() => ended.abort());
     return {
-      services: session.services,
+      services: visit.services,
       ended: ended.signal,
       async check() {
         if ((await browsers.find(secret)) === undefined) await sessions.end(secret);

@@ -2,7 +2,7 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { HttpError } from '../../../base/index.ts';
 import { checkOwnPage, type LoginParts, refuse, visitorOf } from './authentication.ts';
 import { scopeOfRequest } from './cookies.ts';
-import type { Password } from './credentials.ts';
+import { clientHost, type Password } from './credentials.ts';
 import type { SingleSignOn } from './single-sign-on.ts';
 
 const BODY_BYTES_MAX = 64 * 1024;
@@ -89,7 +89,7 @@ export function addSessionRoutes(
       checkOwnPage(request);
       const { user, password } = request.body;
       const secret = await parts.failures.attempt(request.socket.remoteAddress, { user, password }, () =>
-        signIn(parts, { user, password }),
+        signIn(parts, { user, password }, clientHost(request.socket.remoteAddress)),
       );
       if (secret === undefined) {
         parts.audit.failedLogin(request, `there is no user ${user}, or the password is wrong`);
@@ -107,11 +107,15 @@ export function addSessionRoutes(
 }
 
 /** Resolves with the secret of a new session; undefined if the password is wrong. */
-async function signIn({ sessions, browsers }: LoginParts, password: Password): Promise<string | undefined> {
-  if (!(await sessions.isAccepted(password))) return undefined;
+async function signIn(
+  { sessions, browsers }: LoginParts,
+  password: Password,
+  host: string,
+): Promise<string | undefined> {
+  if (!(await sessions.isAccepted(password, host))) return undefined;
   const secret = await browsers.openWithPassword(password);
   // The session is tied to the password that the user has now, which may have changed since the first check.
-  if (await sessions.isAccepted(password)) return secret;
+  if (await sessions.isAccepted(password, host)) return secret;
   await browsers.end(secret);
   return undefined;
 }

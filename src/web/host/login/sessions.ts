@@ -6,7 +6,7 @@ import { userServices } from '../services.ts';
 import type { BrowserSessions } from './browser-sessions.ts';
 import type { ClusterLogin } from './cluster-login.ts';
 import type { Credentials } from './credentials.ts';
-import { Session } from './session.ts';
+import { longestIdle, Session } from './session.ts';
 
 /** For browsers, and as many for programs, so that people cannot crowd out the clients of the schema registry. */
 const SESSIONS_MAX = 64;
@@ -16,9 +16,9 @@ const LOGINS_MAX = 64;
 const CHECK_MS = 60_000;
 const IDLE_MS_MAX = 600_000;
 
-type Cluster = Pick<ClusterLogin, 'check' | 'userOf'>;
+type Cluster = Pick<ClusterLogin, 'check' | 'from' | 'userOf'>;
 
-/** The users who are active in this process, each with a Kafka client that has the user's permissions. */
+/** The users who are active in this process, each with Kafka clients that have the user's permissions. */
 export class Sessions {
   readonly #host: WebHost;
   readonly #cluster: Cluster;
@@ -43,18 +43,18 @@ export class Sessions {
    * `secret` is that of the browser's session, if any. Undefined if the brokers refuse the credentials. Rejects with
    * HttpError.
    */
-  async find(credentials: Credentials, secret?: string): Promise<Session | undefined> {
+  async find(credentials: Credentials, host: string, secret?: string): Promise<Session | undefined> {
     const key = keyOf(secret ?? credentials);
     const known = this.#sessions.get(key) ?? this.#logins.get(key);
     if (known !== undefined) return known;
-    const login = this.#logIn(key, credentials, secret).finally(() => this.#logins.delete(key));
+    const login = this.#logIn(key, credentials, host, secret).finally(() => this.#logins.delete(key));
     this.#logins.set(key, login);
     return login;
   }
 
   /** Whether the brokers accept these credentials now, whatever they said before. Rejects with HttpError. */
-  async isAccepted(credentials: Credentials): Promise<boolean> {
-    return (await this.#check(credentials)) !== undefined;
+  async isAccepted(credentials: Credentials, host: string): Promise<boolean> {
+    return (await this.#check(credentials, host)) !== undefined;
   }
 
   /** Ends the requests and the background work of a browser's session. */
@@ -67,29 +67,34 @@ export class Sessions {
     await Promise.all([...this.#sessions.keys()].map((key) => this.#end(key)));
   }
 
-  async #logIn(key: string, credentials: Credentials, secret: string | undefined): Promise<Session | undefined> {
-    const address = await this.#check(credentials);
+  async #logIn(
+    key: string,
+    credentials: Credentials,
+    host: string,
+    secret: string | undefined,
+  ): Promise<Session | undefined> {
+    const address = await this.#check(credentials, host);
     if (address === undefined) return undefined;
     const alike = [...this.#sessions].filter(
       ([, { login }]) => (login.secret === undefined) === (secret === undefined),
     );
     if (alike.length >= SESSIONS_MAX) {
-      const idle = alike.filter(([, session]) => session.isDispensable);
-      const [longest] = idle.sort(([, a], [, b]) => b.idleMs - a.idleMs);
+      const longest = longestIdle(alike);
       if (longest === undefined) throw tooMany();
-      void this.#end(longest[0]);
+      void this.#end(longest);
     }
     const user = this.#cluster.userOf(credentials);
-    const session = new Session({ credentials, secret, user }, userServices(this.#host, user, address));
+    const servicesAt = (at: string) => userServices(this.#host, { ...user, host: at }, this.#cluster.from(address, at));
+    const session = new Session({ credentials, secret, user }, host, servicesAt, this.#host.logger);
     this.#sessions.set(key, session);
     return session;
   }
 
-  async #check(credentials: Credentials): Promise<ClusterAddress | undefined> {
+  async #check(credentials: Credentials, host: string): Promise<ClusterAddress | undefined> {
     if (this.#checks >= LOGINS_MAX) throw tooMany();
     this.#checks++;
     try {
-      return await this.#cluster.check(credentials);
+      return await this.#cluster.check(credentials, host);
     } catch (error) {
       this.#host.logger.warn({ err: error }, 'cannot check the login of a console user');
       throw new HttpError(503, `no broker can check the login: ${(error as Error).message}`);
@@ -101,13 +106,14 @@ export class Sessions {
   async #checkAll(): Promise<void> {
     for (const [key, session] of this.#sessions)
       if (session.idleMs > IDLE_MS_MAX || (await this.#isRefused(session))) await this.#end(key);
+      else await session.endIdle(IDLE_MS_MAX);
   }
 
   /** If the brokers do not respond, the session is kept: the brokers refuse every request anyway. */
-  async #isRefused({ login: { credentials, secret } }: Session): Promise<boolean> {
+  async #isRefused({ login: { credentials, secret }, host }: Session): Promise<boolean> {
     try {
       if (secret !== undefined && (await this.#browsers.find(secret)) === undefined) return true;
-      return (await this.#cluster.check(credentials)) === undefined;
+      return (await this.#cluster.check(credentials, host)) === undefined;
     } catch {
       return false;
     }
@@ -116,9 +122,7 @@ export class Sessions {
   async #end(key: string): Promise<void> {
     const session = this.#sessions.get(key);
     this.#sessions.delete(key);
-    await session?.close().catch((error: unknown) => {
-      this.#host.logger.warn({ err: error }, 'cannot close the session of a console user');
-    });
+    await session?.close();
   }
 }
 
