@@ -4,9 +4,12 @@ import { connect, type Socket } from 'node:net';
 import { after, before, describe, test } from 'node:test';
 import { connect as connectEncrypted } from 'node:tls';
 import { fileURLToPath } from 'node:url';
+import { ClientQuotas } from '../../src/broker/security/client-quotas.ts';
 import { changeQuotas, KafkaClient } from '../../src/client/index.ts';
 import { ApiKey, type MetadataResponse, type SaslHandshakeResponse } from '../../src/protocol/index.ts';
+import { entityName } from '../../src/security/index.ts';
 import { Chronik } from '../../src/server/index.ts';
+import { ManualClock } from '../log/manual-clock.ts';
 import { freePort } from '../support/free-port.ts';
 import { eventually, within } from '../support/patience.ts';
 import { WireClient } from '../support/wire-client.ts';
@@ -110,6 +113,21 @@ describe('clients that do not log in', () => {
     };
     await Promise.all(Array.from({ length: 300 }, handshake));
   });
+});
+
+test('a connection of a web process counts for the address of its user, not for its node', () => {
+  const stored = new Map([[entityName({ ip: null }), new Map([['connection_creation_rate', '1']])]]);
+  const metadata = {
+    configuredResources: () => [...stored.keys()],
+    dynamicConfigs: (_: number, name: string) => stored.get(name),
+    onChange: () => () => {},
+    state: { members: new Map() },
+  };
+  const quotas = new ClientQuotas({ nodeId: 1, metadata, clock: new ManualClock() } as never);
+  const isServed = (user: string) =>
+    quotas.claimConnection('10.0.0.1') === 0 && quotas.moveConnection('10.0.0.1', user) === 0;
+  assert.deepEqual(['10.0.0.7', '10.0.0.7', '10.0.0.8'].map(isServed), [true, false, true]);
+  quotas.close();
 });
 
 test('an address connects as often as its quota allows', async () => {
