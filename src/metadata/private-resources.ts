@@ -29,7 +29,7 @@ export const PrivateResource = {
   IcebergTable: 1023,
   /** By topic id; marks a restored topic that was deleted, so that no restore uses its id again. */
   DeletedRestore: 1024,
-  /** What a cluster restore has reserved and replaced. */
+  /** What a cluster restore has reserved and replaced; in a snapshot, also the names of the secret settings. */
   Restore: 1025,
 } as const;
 export type PrivateResource = (typeof PrivateResource)[keyof typeof PrivateResource];

@@ -1,6 +1,7 @@
 // The last stage of a restore or drill: the report, and the result that follows from its findings. Pure.
 import type { RestoreStep } from '../../cluster/index.ts';
 import { type Finding, finding, verdictOf } from '../../recovery-points/index.ts';
+import { omittedSettingNotes } from '../snapshots/secret-settings.ts';
 import { lacksRecords } from './losses.ts';
 import type { ClusterPlan } from './plan-cluster.ts';
 import type { PlannedPartition } from './restore-plan.ts';
@@ -14,7 +15,7 @@ export function reportStep(
   more: readonly Finding[],
 ): RestoreStep {
   const { lost, point } = survey;
-  const all = [...plan.findings, ...more];
+  const all = [...plan.findings, ...more, ...omittedSettingNotes(lost.metadata)];
   for (const { topic, partition, lostAtStart, lostInGaps } of losses.partitions) {
     if (lostAtStart + lostInGaps > 0)
       all.push(

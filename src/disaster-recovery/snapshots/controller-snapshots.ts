@@ -8,6 +8,7 @@ import { encodeAlive } from '../format/alive.ts';
 import { type SnapshotKind, snapshotPrefix } from '../format/keys.ts';
 import { encodeMetadataSnapshot } from '../format/metadata-snapshot.ts';
 import { askForRetentionDefaults, commonDefaults, retentionDefaultsOf } from './retention-defaults.ts';
+import { withoutSecrets } from './secret-settings.ts';
 import { type ListedKeys, leaderOf, SnapshotSeries } from './snapshot-series.ts';
 import { WatermarkSnapshots, type WatermarkSnapshotsOptions } from './watermark-snapshots.ts';
 
@@ -60,7 +61,7 @@ export class ControllerSnapshots {
     // Each new token adds one event to the metadata. No restore needs it, so it does not count as a change.
     const content = JSON.stringify([metadata.appliedEnd - storeTokenOf(metadata).generation, defaults]);
     if (content === this.#copied) return;
-    const body = await encodeMetadataSnapshot(await this.#snapshot(), clock, defaults);
+    const body = await encodeMetadataSnapshot([...withoutSecrets(await this.#snapshot())], clock, defaults);
     this.#copied = (await this.#metadataSnapshots.write(body, signal)) ? content : '';
   }
 

@@ -9,6 +9,8 @@ const LISTENER = /^listener\.name\.[^.]+\./;
 /** Replaces the secret settings of brokers, and the other settings of their listeners, by a list of their names. */
 export function* withoutSecrets(events: Iterable<MetadataEvent>): Iterable<MetadataEvent> {
   for (const event of events) {
+    // No restore needs sessions, and they have hashes of the passwords in JAAS settings.
+    if (event.kind === 'configs-changed' && event.resourceType === PrivateResource.ConsoleSession) continue;
     if (event.kind !== 'configs-changed' || event.resourceType !== ResourceType.Broker) {
       yield event;
       continue;

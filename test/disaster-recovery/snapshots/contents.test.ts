@@ -19,6 +19,7 @@ import {
   ControllerSnapshots,
   type ControllerSnapshotsOptions,
 } from '../../../src/disaster-recovery/snapshots/controller-snapshots.ts';
+import { omittedSettingNotes, withoutSecrets } from '../../../src/disaster-recovery/snapshots/secret-settings.ts';
 import { type SeriesWriter, SnapshotSeries } from '../../../src/disaster-recovery/snapshots/snapshot-series.ts';
 import { serveWatermarks } from '../../../src/disaster-recovery/snapshots/watermark-reports.ts';
 import { WatermarkSnapshots } from '../../../src/disaster-recovery/snapshots/watermark-snapshots.ts';
@@ -80,6 +81,26 @@ test('the metadata is the same after it was copied', async () => {
   assert.equal(state.nextProducerId, 5_001);
   assert.equal(state.topic('orders')?.partitions[1]?.leaderEpoch, 9);
   assert.equal(state.dynamicConfigs(4, '').get('log.retention.ms'), '5');
+});
+
+test('a snapshot has only the names of secret settings and of those that need them, for the restore to tell', async () => {
+  const changes = {
+    'log.retention.ms': '5',
+    'listener.name.clients.ssl.keystore.location': '/etc/new.p12',
+    'listener.name.clients.ssl.keystore.password': 'secret-1',
+    'listener.name.other.ssl.truststore.location': '/etc/ca.pem',
+  };
+  const events = withoutSecrets([
+    { kind: 'cluster-created', clusterId: 'abc' },
+    { kind: 'configs-changed', resourceType: 4, resourceName: '2', changes },
+  ]);
+  const { state } = decodeMetadataSnapshot(await encodeMetadataSnapshot([...events], systemClock));
+  assert.doesNotMatch(JSON.stringify([...state.snapshot()]), /secret-1/);
+  assert.deepEqual([...state.dynamicConfigs(4, '2').values()], ['5', '/etc/ca.pem']);
+  assert.match(
+    omittedSettingNotes(state)[0]!.text,
+    /node 2 .*: listener.name.clients.ssl.keystore.location, listener.name.clients.ssl.keystore.password\.$/,
+  );
 });
 
 test('an event of a later release makes the copy unreadable for this one, and says so', async () => {
