@@ -107,7 +107,13 @@ export class ClusterRestore {
     // Segments from another store were checked as they were copied.
     const damage =
       isSameStore && failures.length === 0
-        ? yield* checkKeptSegments(store, result.topics, reportStep(result, inherited).report, this.#options.signal)
+        ? yield* checkKeptSegments(
+            store,
+            result.topics,
+            reportStep(result, inherited).report,
+            (id) => metadata.topicById(id) !== undefined,
+            this.#options.signal,
+          )
         : [];
     yield reportStep(result, [...inherited, ...damage]);
     if (failures.length > 0) throw incomplete(failures);

@@ -2,6 +2,8 @@ import { counted } from '../../base/index.ts';
 import type { RestoreStep } from '../../cluster/index.ts';
 import { type ObjectStore, ObjectStoreError } from '../../object-store/index.ts';
 import { type Finding, finding } from '../../recovery-points/index.ts';
+import { decodeManifest, parseObjectKey } from '../../tiering/index.ts';
+import { newestManifest } from '../attached/source-topic.ts';
 import type { PlannedTopic } from './restore-plan.ts';
 import { type CheckedSegments, checkSegments } from './transfer.ts';
 
@@ -16,6 +18,7 @@ export async function* checkKeptSegments(
   store: ObjectStore,
   topics: readonly PlannedTopic[],
   report: RestoreStep['report'],
+  hasTopic: (id: string) => boolean,
   signal: AbortSignal,
 ): AsyncGenerator<RestoreStep, Finding[]> {
   const kept = topics.flatMap(({ id, name, partitions }) =>
@@ -33,6 +36,7 @@ export async function* checkKeptSegments(
         const done = kept.length - unread.length + more;
         yield { message, done, total: kept.length, report: done === 0 ? report : undefined };
       }
+      await findMissing(store, kept, checked, hasTopic);
       break;
     } catch (error) {
       if (!(error instanceof ObjectStoreError) || signal.aborted) throw error;
@@ -49,4 +53,20 @@ export async function* checkKeptSegments(
     findings.push(finding('damage', text, id));
   }
   return findings;
+}
+
+/** A segment that was not found is lost, unless the restored cluster has deleted or replaced it meanwhile. */
+async function findMissing(
+  store: ObjectStore,
+  segments: readonly { readonly key: string; readonly id: string; readonly partition: number }[],
+  { intact, damaged }: CheckedSegments,
+  hasTopic: (id: string) => boolean,
+): Promise<void> {
+  const missing = segments.filter(({ key }) => !intact.has(key) && !damaged.has(key));
+  for (const ofPartition of Map.groupBy(missing, ({ id, partition }) => `${id}/${partition}`).values()) {
+    const newest = await newestManifest(store, parseObjectKey(ofPartition[0]!.key)!.id);
+    const named = newest && new Set(decodeManifest(newest.bytes, newest.key).segments.map(({ key }) => key));
+    for (const { key, id } of ofPartition)
+      if (hasTopic(id) && named?.has(key) !== false) damaged.set(key, `The segment ${key} is missing.`);
+  }
 }

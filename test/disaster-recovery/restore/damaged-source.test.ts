@@ -62,6 +62,27 @@ test('restores within a store find a damaged segment that they only copy or leav
   await copies(cluster, 'repaired');
 });
 
+test('a restore fails for a segment that leaves the store after the plan was made', async (t) => {
+  const store = memoryStore();
+  const source = await startCluster(t, store);
+  await done(source, `topic create orders --partitions 1 ${TIERED}`);
+  for (const at of [1, 2, 3]) {
+    await done(source, 'produce orders', `${at}\n`);
+    await upload(partitionOf(source, 'orders'), at);
+  }
+  await savedEnd(store, 'orders', 0, 3);
+  await source.stop();
+  const [, lost] = await keysOfOrders(store, '/segments/');
+  const get = store.get.bind(store);
+  t.mock.method(store, 'get', async (...[key, ...rest]: Parameters<typeof get>) => {
+    if (key === lost) await store.remove([key]);
+    return get(key, ...rest);
+  });
+  const { code, stdout, stderr } = await run(await startCluster(t, store), 'cluster restore');
+  assert.equal(code, 1, stdout + stderr);
+  assert.match(stdout + stderr, /is missing\. Consumers of orders-0 stop at the damage in offsets 1 to 1/);
+});
+
 test('no reader passes on a batch with a wrong offset, also at the end of a read', async () => {
   const store = memoryStore();
   const [whole] = (await storePartition(store, ID, [[1, 1, 1, 1]], { startOffset: 100 })).manifest.segments;
