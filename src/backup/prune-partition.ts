@@ -25,6 +25,8 @@ export interface PartitionPrune {
   readonly unneeded: readonly StoredObject[];
   /** The size of the segments that `trim` writes. */
   readonly addedBytes: number;
+  /** Deleted records stay, because they share a batch with one that is not deleted. */
+  readonly keepsDeleted: boolean;
   /** The marks to delete last. */
   readonly marks: readonly string[];
   /** Makes the manifests that stay independent of the unneeded objects. */
@@ -83,6 +85,9 @@ export async function planPartition(
   return {
     unneeded,
     addedBytes: added.reduce((sum, { rest }) => sum + rest.recordsBytes + rest.indexBytes, 0),
+    keepsDeleted: [...new Map([...kept, ...changed]).values()].some(({ segments }) =>
+      segments.some(({ baseOffset, nextOffset }) => baseOffset < deletedTo && deletedTo < nextOffset),
+    ),
     marks: hasMark || (await trimmedTo(store, place)) > 0 ? [trimMark(place)] : [],
     async trim() {
       if (hasMark) await store.put(trimMark(place), Buffer.from(String(deletedTo)), signal);

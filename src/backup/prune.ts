@@ -1,3 +1,4 @@
+import { listed } from '../base/index.ts';
 import type { ObjectStore, StoredObject } from '../object-store/index.ts';
 import type { Finding } from '../recovery-points/index.ts';
 import { parseObjectKey, partitionPrefix, topicPrefix } from '../tiering/index.ts';
@@ -42,11 +43,14 @@ export async function planPrune(store: ObjectStore, options: PruneOptions): Prom
   const { newest, pointKeys, partitions, former } = await readKept(points, ids.slice(-keep), options);
   const erased = await erasedTopics(store, newest, former, options);
   const [plans, findings] = [[] as PartitionPrune[], [] as Finding[]];
+  const sharing: string[] = [];
   await inParallel(parallel, partitions, async (place) => {
     signal.throwIfAborted();
     if (erased.has(topicKey(place)) || !newest.topics.has(topicKey(place))) return;
     try {
-      plans.push(await planPartition(store, place, signal));
+      const plan = await planPartition(store, place, signal);
+      plans.push(plan);
+      if (plan.keepsDeleted) sharing.push(`${place.topic}-${place.partition}`);
     } catch (error) {
       if (!isDamage(error)) throw error;
       const text = `nothing is deleted, because old points may be needed for ${place.topic}-${place.partition}: ${error.message}`;
@@ -54,6 +58,11 @@ export async function planPrune(store: ObjectStore, options: PruneOptions): Prom
     }
   });
   if (findings.length > 0) return { points: [], topics: [], bytes: 0, findings, steps: [] };
+  if (sharing.length > 0)
+    findings.push({
+      severity: 'note',
+      text: `deleted records of ${listed(sharing.sort())} stay in the backup's files, because each such batch also has a record that is not deleted. A restore hides them. To erase them, delete the rest of the batch, then back up and prune again`,
+    });
   const old = ids.slice(0, -keep);
   const oldKeys = old.map((id) => POINTS + id);
   // A running backup writes its base before its point.

@@ -197,3 +197,20 @@ for (const change of ['deletion', 'compaction', 'nothing']) {
     assert.match(await done(cluster, 'consume copy'), /newer\n$/);
   });
 }
+
+test('a prune says that a deleted record stays in a batch with a live one', async (t) => {
+  const backup = await saved(t, 'delete');
+  await done(backup.cluster, 'produce orders', 'secret\nkept\n');
+  await backup.save();
+  const notesAfter = async (offset: number) => {
+    await done(backup.cluster, `topic delete-records orders --before-offset ${offset} --yes`);
+    await backup.save();
+    const { findings } = await backup.plan(1);
+    await backup.prune(1);
+    return findings.map(({ severity, text }) => `${severity}: ${text}`).join();
+  };
+  assert.match(await notesAfter(3), /^note: deleted records of orders-0 stay in the backup's files/);
+  assert.equal(await backup.hasSecret(), true);
+  assert.equal(await notesAfter(4), '');
+  assert.equal(await backup.hasSecret(), false);
+});
