@@ -115,8 +115,16 @@ export class DiskSpace {
 
   /** Whether removing files would help: the disk is short of space or full, or this much does not fit. */
   lacksRoomFor(bytes: number): boolean {
-    const isFullOfFiles = this.isFull && this.#fullWalFolder === undefined && !this.#lacksHandles;
-    return this.isShort || isFullOfFiles || !this.#fits(bytes);
+    return this.isShort || this.#isFullOfFiles || !this.#fits(bytes);
+  }
+
+  /** Whether producers are refused until files are removed. */
+  get needsRoomNow(): boolean {
+    return this.isAtReserve || this.#isFullOfFiles;
+  }
+
+  get #isFullOfFiles(): boolean {
+    return this.isFull && this.#fullWalFolder === undefined && !this.#lacksHandles;
   }
 
   /** Whether a quarter of the reserve is left after this much. That is for metadata, offsets and checkpoints only. */

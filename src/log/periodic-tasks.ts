@@ -136,7 +136,7 @@ export class PeriodicTasks {
     const baselines = baselinesOf(logs.values(), startMs);
     const settingsOf = await currentSettings();
     const nowMs = trustsOwnClock ? startMs : confirmedMs();
-    const mayWait = !trustsOwnClock && !space.lacksRoomFor(0);
+    const mayWait = !trustsOwnClock && !space.needsRoomNow;
     for (const [log, baseline] of baselines) {
       const neededFrom = mayWait ? settingsOf?.(log.id)?.neededFrom : undefined;
       const committedOffset = Math.min(baseline.committedOffset, neededFrom ?? Number.POSITIVE_INFINITY);

@@ -119,6 +119,33 @@ test('the reserve counts a write that needs a file of its own in the write-ahead
   await manager.close();
 });
 
+test('on a short disk, retention keeps what an Iceberg table lacks until producers are refused', async () => {
+  const disk = new SimulatedDisk({ random: new SeededRandom(1) });
+  const clock = new ManualClock();
+  const settings = { ...DEFAULT_LOG_SETTINGS, segmentBytesMax: 1_000, retentionMs: 1 };
+  const manager = await openOn(disk.mount(), {
+    clock,
+    walSlotBytes: 1 << 16,
+    reserveBytes: () => 1 << 20,
+    maintenance: () => ({ retentionCheckMs: CHECK_MS }),
+  });
+  manager.setCurrentSettings(async () => () => ({ ...settings, neededFrom: 0 }));
+  const writer = await Writer.open(manager, ID, settings);
+  for (let at = 0; at < 5; at++) await writer.append({ values: ['x'.repeat(900)], timestamps: [clock.nowMs] });
+  await manager.checkpoint();
+  const startWith = async (freeBytes: number): Promise<number> => {
+    disk.capacityBytes = disk.usedBytes + freeBytes;
+    await manager.space.measure();
+    clock.advance(CHECK_MS);
+    await manager.runPeriodicTasks();
+    return writer.log.logStartOffset;
+  };
+  assert.equal(await startWith(1_500_000), 0);
+  assert.deepEqual([manager.space.isShort, manager.space.isAtReserve], [true, false]);
+  assert.ok((await startWith(900_000)) > 0);
+  await manager.close();
+});
+
 const WIDE = { tailBytesMax: 1 << 20, walBytesMax: 64 << 20, walSlotBytes: 1 << 18 };
 
 test('retention removes older segments if its own checkpoint is the first write that finds no room', async () => {
