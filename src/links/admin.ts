@@ -152,7 +152,8 @@ export class LinkAdmin {
         topics: copies.map((topic) => ({ ...topic, state: 'paused' })),
       };
     });
-    for (const { image } of copies) await controller.deleteTopic(image!.id);
+    // Together, since each may wait for its Iceberg table.
+    await Promise.all(copies.map(({ image }) => this.#services.deleteTopic(image!.id)));
     await this.#store.delete(name);
     logger.info({ link: name, deletedTopics: copies.length }, `deleted the link ${name}`);
     return { deletedTopics: copies.map((topic) => topic.name) };

@@ -48,10 +48,21 @@ export async function startServices(
 
   const recovery = await startUploads(context, storage, clusterPart, coordinators);
 
+  // Not the audited controller: commits are no administrative changes, and would displace those.
+  const iceberg = new IcebergTables({
+    store: recovery?.ownedStore,
+    nodeId,
+    metadata,
+    controller: node.controller,
+    config,
+    clock,
+    logger: loggerOf('web'),
+  });
   const links = new ServerLinks({
     nodeId,
     metadata,
     controller,
+    deleteTopic: (id) => iceberg.aroundDeletion(id, Number.POSITIVE_INFINITY, () => controller.deleteTopic(id)),
     calls: node.calls,
     partitions: replicas,
     groups: coordinators.groups,
@@ -64,16 +75,6 @@ export async function startServices(
   });
   disposers.defer(() => links.close());
   await links.start();
-  // Not the audited controller: commits are no administrative changes, and would displace those.
-  const iceberg = new IcebergTables({
-    store: recovery?.ownedStore,
-    nodeId,
-    metadata,
-    controller: node.controller,
-    config,
-    clock,
-    logger: loggerOf('web'),
-  });
   return { nodeRequests, coordinators, recovery, links, iceberg };
 }
 

@@ -1,5 +1,5 @@
 import type { TroubledTable } from '../../api/index.ts';
-import { assert, type Clock, type Logger, type Timer } from '../../base/index.ts';
+import { assert, type Clock, counted, type Logger, type Timer } from '../../base/index.ts';
 import { type LiveConfig, ResourceType } from '../../config/index.ts';
 import type { OwnedStore } from '../../disaster-recovery/index.ts';
 import {
@@ -40,6 +40,8 @@ interface Sources {
 
 /** The node's part of Iceberg tables: their pointers, and which ones it writes. Its web process does the writing. */
 export class IcebergTables {
+  /** Reaches `flush` of all nodes. Set by the web service, which starts later. */
+  askWriter: (request: FlushRequest) => Promise<FlushState | undefined> = async () => undefined;
   readonly #pointers: PrivateStore<TablePointer>;
   readonly #sources: Sources;
   /** Names of the topics with iceberg.enable. */
@@ -92,8 +94,18 @@ export class IcebergTables {
     return tables.filter(({ writerId }) => writerId === this.#sources.nodeId);
   }
 
-  swap({ id, from, to }: IcebergQuestions['icebergSwap']['parameter']): Promise<boolean> {
-    return this.#pointers.swap(id, [[TABLE_POINTER, from]], [[TABLE_POINTER, to]]);
+  async swap({ id, from, to }: IcebergQuestions['icebergSwap']['parameter']): Promise<boolean> {
+    const isSwapped = await this.#pointers.swap(id, [[TABLE_POINTER, from]], [[TABLE_POINTER, to]]);
+    const missed = (to?.missedRecords ?? 0) - (from?.missedRecords ?? 0);
+    if (isSwapped && missed > 0) {
+      const { metadata, logger } = this.#sources;
+      const topic = metadata.topicById(topicIdOf(id))?.name ?? id;
+      logger.warn(
+        { topic },
+        `the Iceberg table of ${topic} lacks ${counted(missed, 'offset')} deleted before it got them`,
+      );
+    }
+    return isSwapped;
   }
 
   async remove(keys: readonly string[]): Promise<boolean> {
@@ -104,18 +116,13 @@ export class IcebergTables {
     return true;
   }
 
-  /** Calls `remove`, which deletes the topic, once its table has the waiting records. `ask` reaches `flush` of all nodes. */
-  aroundDeletion(
-    topicId: string,
-    waitMs: number,
-    remove: () => Promise<void>,
-    ask: (request: FlushRequest) => Promise<FlushState | undefined>,
-  ): Promise<void> {
+  /** Calls `remove`, which deletes the topic, once its table has the waiting records. */
+  aroundDeletion(topicId: string, waitMs: number, remove: () => Promise<void>): Promise<void> {
     const topic = this.#sources.metadata.topicById(topicId);
     if (this.#settingsOf(topic) === null) return remove();
     return flushAndDelete(topic!.name, waitMs, remove, {
       clock: this.#sources.clock,
-      ask: (isFirst) => ask({ topicId, isFirst }),
+      ask: (isFirst) => this.askWriter({ topicId, isFirst }),
     });
   }
 

@@ -89,11 +89,9 @@ export async function openWebService(parts: Parts, listens: boolean): Promise<We
   const isAsked = port !== undefined || options.owner !== undefined;
   const forgetSearchable = isAsked ? searchable.onNeeded(() => endpoint.wake()) : () => {};
   const forgetTables = parts.iceberg.watch(port === undefined ? undefined : () => endpoint.wake());
-  broker.deleteTopicsThrough((topicId, waitMs, remove) =>
-    parts.iceberg.aroundDeletion(topicId, waitMs, remove, async (request) =>
-      (await nodes.all('icebergFlush', request)).flatMap(({ answer }) => answer ?? []).at(0),
-    ),
-  );
+  parts.iceberg.askWriter = async (request) =>
+    (await nodes.all('icebergFlush', request)).flatMap(({ answer }) => answer ?? []).at(0);
+  broker.deleteTopicsThrough((...deletion) => parts.iceberg.aroundDeletion(...deletion));
   // Further event loops coordinate groups too.
   if (listens && isAsked && options.settings.get('search.port') !== '-1')
     lags = new LagRecorder({

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { AclOperation, AclResource, type AuditPage } from '../../../src/api/index.ts';
 import { silentLogger } from '../../../src/base/index.ts';
-import { KafkaClient, sendRecords } from '../../../src/client/index.ts';
+import { createLink, KafkaClient, sendRecords } from '../../../src/client/index.ts';
 import { createAclsApi } from '../../../src/protocol/generated/create-acls.ts';
 import { Chronik } from '../../../src/server/index.ts';
 import type { TableStatus } from '../../../src/web/iceberg/table-status.ts';
@@ -227,6 +227,31 @@ for (const isTiered of [false, true]) {
     assert.deepEqual([tables[0]!.rows, tables[0]!.missedRecords], [3, 0]);
   });
 }
+
+test('the deletion of a link with its copies waits for their tables', async () => {
+  await using source = await Chronik.start({ topics: ['orders'] });
+  await using chronik = await Chronik.start({ settings: storeIn('linked'), consolePort: 0 });
+  const run = async (words: string) => {
+    const { code, stdout, stderr } = await runInProcess([...words.split(' '), '-b', chronik.bootstrapServers]);
+    return code === 0 ? stdout : `failed: ${stderr}`;
+  };
+  const rows = async () =>
+    (await jsonOf<{ tables: TableStatus[] }>(['iceberg', 'status', '--url', chronik.consoleUrl!])).tables[0]?.rows;
+  const copied = (count: number) =>
+    eventually(async () => (await run('consume orders')) === '{"a":1}\n'.repeat(count), 'the records are copied');
+  await send(source, 'orders', 1);
+  const kafka = new KafkaClient([{ host: '127.0.0.1', port: chronik.port }]);
+  await createLink(kafka, 'move', { bootstrapServers: [source.bootstrapServers], topicPatterns: ['*'] }).finally(() =>
+    kafka.close(),
+  );
+  await copied(1);
+  await run('config set topic:orders iceberg.enable=true');
+  await eventually(async () => (await rows()) === 1, 'the first commit');
+  await send(source, 'orders', 2);
+  await copied(3);
+  assert.doesNotMatch(await run('link delete move --delete-copies --yes'), /^failed/);
+  assert.equal(await rows(), 3);
+});
 
 test('the table of a compacted topic has the records that compaction has left, and misses none', async () => {
   await using chronik = await Chronik.start({
