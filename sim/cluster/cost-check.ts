@@ -2,7 +2,6 @@ import { CONSUMER_OFFSETS, SHARE_GROUP_STATE, TRANSACTION_STATE } from '../../sr
 import { type Entry, type Index, MessageType } from '../../src/raft/index.ts';
 import type { RaftPartition, ReplicaManager } from '../../src/replication/index.ts';
 import { chargeOf } from '../../src/transport/index.ts';
-import type { Trace } from '../run/trace.ts';
 import { check } from '../run/violation.ts';
 import type { BrokerNode } from './broker-node.ts';
 
@@ -25,17 +24,18 @@ interface Traffic {
 export class CostCheck {
   private readonly nodes: readonly BrokerNode[];
   private readonly tailBytes: number;
-  private readonly trace: Trace;
+  private readonly walBytes: number;
   private readonly traffic = new WeakMap<ReplicaManager, Traffic>();
   /** What a start has replayed is limited by the write-ahead log instead. */
   private readonly replayedTo = new WeakMap<RaftPartition, Index>();
-  /** Logs whose coordinator has run while the data disk hung. Unlike producers, it does not wait for memory. */
-  private readonly unpaced = new WeakSet<RaftPartition>();
+  /** The entries that coordinators have appended while the data disk hung. Unlike producers, they do not wait for memory. */
+  private readonly unpaced = new WeakMap<RaftPartition, Set<Index>>();
+  private readonly seenTo = new WeakMap<RaftPartition, Index>();
   private looks = 0;
 
-  constructor(nodes: readonly BrokerNode[], tailBytes: number, trace: Trace) {
+  constructor(nodes: readonly BrokerNode[], tailBytes: number, walBytes: number) {
     this.nodes = nodes;
-    this.trace = trace;
+    this.walBytes = walBytes;
     this.tailBytes = tailBytes;
   }
 
@@ -49,22 +49,17 @@ export class CostCheck {
       let [heldBytes, unpacedBytes] = [0, 0];
       for (const replica of replicas.all()) {
         if (!this.replayedTo.has(replica)) this.watch(replica, traffic, () => replicas.isAtReserve(id));
+        const unpaced = this.noteUnpaced(replica, disk.isDataHung);
         if (!countsMemory) continue;
-        if (disk.isDataHung && replica.isLeader && COORDINATED.includes(replica.topic)) this.unpaced.add(replica);
-        const bytes = this.heldBytes(replica);
-        heldBytes += bytes;
-        if (this.unpaced.has(replica)) unpacedBytes += bytes;
+        for (const entry of this.heldEntries(replica))
+          if (unpaced?.has(entry.index) === true) unpacedBytes += entry.data.length;
+          else heldBytes += chargeOf([entry]);
       }
-      const bytesMax = TAILS_MAX * this.tailBytes + SPARE_BYTES;
-      // The excuse ends once the disk works and has caught up.
-      if (countsMemory && !disk.isDataHung && heldBytes <= bytesMax)
-        for (const replica of replicas.all()) this.unpaced.delete(replica);
-      const fits =
-        heldBytes <= bytesMax ||
-        (heldBytes - unpacedBytes <= bytesMax &&
-          this.trace.excuse('a coordinator writes beyond the memory limit while its data disk hangs'));
-      check(fits, 'memory stays within its limit', () => {
+      check(heldBytes <= TAILS_MAX * this.tailBytes + SPARE_BYTES, 'memory stays within its limit', () => {
         return `n${id} holds ${heldBytes} bytes of committed entries, and memory.tail.bytes is ${this.tailBytes}`;
+      });
+      check(unpacedBytes <= this.walBytes, 'memory stays within its limit', () => {
+        return `n${id} holds ${unpacedBytes} bytes that its coordinators wrote while its disk hung, and wal.bytes is ${this.walBytes}`;
       });
       check(traffic.sent <= SENT_PER_MISSED_MAX * traffic.missed + SPARE_BYTES, 'missed entries are sent once', () => {
         return `n${id} was sent ${traffic.sent} bytes of entries for ${traffic.missed} that it lacked`;
@@ -72,11 +67,21 @@ export class CostCheck {
     }
   }
 
+  private noteUnpaced(replica: RaftPartition, isDataHung: boolean): ReadonlySet<Index> | undefined {
+    if (!COORDINATED.includes(replica.topic)) return undefined;
+    const { lastIndex } = replica.log;
+    const unpaced = this.unpaced.getOrInsertComputed(replica, () => new Set());
+    if (isDataHung && replica.isLeader)
+      for (let index = (this.seenTo.get(replica) ?? lastIndex) + 1; index <= lastIndex; index++) unpaced.add(index);
+    this.seenTo.set(replica, lastIndex);
+    return unpaced;
+  }
+
   /** Uncommitted entries are limited by the memory of their leaders instead. */
-  private heldBytes(replica: RaftPartition): number {
+  private heldEntries(replica: RaftPartition): readonly Entry[] {
     const { log } = replica;
     const from = Math.max(log.firstIndex, log.memoryFrom, this.replayedTo.get(replica)! + 1);
-    return chargeOf(log.entriesInMemory(from, log.commitIndex + 1, Number.POSITIVE_INFINITY) ?? []);
+    return log.entriesInMemory(from, log.commitIndex + 1, Number.POSITIVE_INFINITY) ?? [];
   }
 
   private watch(replica: RaftPartition, traffic: Traffic, isAtReserve: () => boolean): void {

@@ -60,7 +60,7 @@ export class SimCluster {
     }
     for (const node of nodes) node.onState = (state) => this.enter(state, node.owner ?? node.id);
     this.nodes = nodes;
-    this.costs = new CostCheck(nodes, plan.nodes.tailBytes, trace);
+    this.costs = new CostCheck(nodes, plan.nodes.tailBytes, plan.nodes.walSlots * plan.nodes.walSlotBytes);
     this.watch = new ReplicaWatch(nodes, {
       onReplica: (replica, node) => {
         this.watchDamage(replica, node);

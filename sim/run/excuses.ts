@@ -12,7 +12,6 @@ const CLUSTER = [
   'a voter with repairable damage is dropped without a replacement',
   'the removal of a node lowers the number of voters',
   'replicas are not compared because retention overtook the comparison',
-  'a coordinator writes beyond the memory limit while its data disk hangs',
 ] as const;
 
 const RESTORE = [
