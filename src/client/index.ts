@@ -91,7 +91,7 @@ export {
   partitionNames,
   requireStableOffsets,
 } from './groups/group-state.ts';
-export { type Redriven, redriveDeadLetters, redriveSelections } from './groups/redrive.ts';
+export { deadLetterTopicOf, type Redriven, redriveDeadLetters, redriveSelections } from './groups/redrive.ts';
 export { isRedriveProgress, resumeOffset } from './groups/redrive-progress.ts';
 export {
   addedPartitions,

@@ -54,8 +54,9 @@ function letterHeaders(fields: Record<string, string | number>) {
 const letterOf = (topic: string, offset: number, topicId?: string) =>
   letterHeaders({ topic, partition: 0, offset, ...(topicId !== undefined && { 'topic.id': topicId }) });
 
-const redrive = (topic: string, sendsUnchecked = true) =>
+const redrive = async (topic: string, sendsUnchecked = true) =>
   redriveDeadLetters(kafka, {
+    targets: (await kafka.metadata(null)).topics.map(({ name }) => name!),
     topic,
     memory: `${topic}.redrive`,
     accepts: () => true,
@@ -89,7 +90,7 @@ test('neither aborted dead letters nor aborted originals are sent back', async (
 });
 
 for (const source of ['dlq', 'connect']) {
-  test(`the copy of an aborted record stays in its letter, and only a share group's needs its original: ${source}`, async (t) => {
+  test(`the copy of an aborted record stays in its letter, also when the original is gone: ${source}`, async (t) => {
     const [topic, dead] = [`aborted-${source}`, `aborted-${source}.dead`];
     await Promise.all([create(topic), create(dead)]);
     const headers = (offset: number) =>
@@ -108,10 +109,9 @@ for (const source of ['dlq', 'connect']) {
 
     await send(dead, 'aborted', headers(1));
     await deleteRecordsBefore(kafka, await planRecordDeletion(kafka, [{ topic, partition: 0 }], 'all'));
-    if (source === 'dlq')
-      await assert.rejects(redrive(dead, false), /dead letter at offset 2 .* may be of an aborted transaction/);
+    await assert.rejects(redrive(dead, false), /dead letter at offset 2 .* may be of an aborted transaction/);
     // The refusal has not skipped the letter.
-    assert.deepEqual(await redrive(dead, source === 'dlq'), [{ origin: topic, sent: 1, lost: 0 }]);
+    assert.deepEqual(await redrive(dead), [{ origin: topic, sent: 1, lost: 0 }]);
   });
 }
 

@@ -42,7 +42,7 @@ export async function originalsOf(
     if (!(await exists(client, origin))) continue;
     const offsets = new Set(mine.map(({ offset }) => offset));
     const found = await recordsAt(client, fetcher, origin, offsets, budget).catch((error: unknown) => {
-      // Only share groups write letters without the complete record. The others need no original.
+      // Only share groups write letters without the complete record. The others can be sent unchecked.
       const isDenied = error instanceof KafkaError && error.is(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
       if (!isDenied || mine.some(({ source }) => source === 'share-group')) throw error;
       return new Map<number, Original>();
@@ -72,43 +72,47 @@ function exists(client: KafkaClient, { topic, partition }: TopicPartition): Prom
   });
 }
 
-/**
- * Builds the records to send for dead letters from one partition, in order. `unchecked`: the letters that are among them
- * although no original shows that their record was committed.
- */
-export function recordsToSend(
-  letters: readonly DeadLetter[],
-  originals: Originals,
-): { readonly inputs: Input[]; readonly lost: number; readonly unchecked: readonly DeadLetter[] } {
+interface RecordsToSend {
+  readonly inputs: Input[];
+  readonly lost: number;
+  /** The letters among the inputs for which no original shows that their record was committed. */
+  readonly unchecked: DeadLetter[];
+  /** Those that have no copy of their original, so that only their headers name their topic. */
+  readonly unproven: DeadLetter[];
+}
+
+/** Builds the records to send for dead letters from one partition, in order. */
+export function recordsToSend(letters: readonly DeadLetter[], originals: Originals): RecordsToSend {
   const timestamp = Date.now();
-  const inputs: Input[] = [];
+  const { inputs, unchecked, unproven }: Omit<RecordsToSend, 'lost'> = { inputs: [], unchecked: [], unproven: [] };
   let lost = 0;
-  const unchecked: DeadLetter[] = [];
   for (const letter of letters) {
     const found = originals.get(letter.offset);
     const original = found !== undefined && isOriginalOf(letter, found) ? found : undefined;
     // A consumer with read_uncommitted also gets records of aborted transactions. They must stay invisible.
     if (original?.isAborted === true) continue;
-    const isShared = letter.source === 'share-group';
-    const content = (isShared ? original?.record : undefined) ?? copyIn(letter);
-    // Other letters are an application's own records, and usually outlive their originals. Spring may have serialized
-    // the record anew, so an aborted one at its offset leaves a doubt even if it differs.
-    const isChecked = isShared ? original !== undefined : found?.isAborted !== true;
-    if (content !== undefined && !isChecked) unchecked.push(letter);
-    if (content === undefined) lost++;
-    else {
-      const { key, value, headers } = content;
-      inputs.push({ key, value, headers, timestamp, letterOffset: letter.record.offset });
+    const content = original?.record ?? copyIn(letter);
+    if (content === undefined) {
+      lost++;
+      continue;
     }
+    if (original === undefined) unchecked.push(letter);
+    if (original === undefined || !hasCopyOf(letter, original.record)) unproven.push(letter);
+    const { key, value, headers } = content;
+    inputs.push({ key, value, headers, timestamp, letterOffset: letter.record.offset });
   }
-  return { inputs, lost, unchecked };
+  return { inputs, lost, unchecked, unproven };
+}
+
+function hasCopyOf(letter: DeadLetter, record: KafkaRecord): boolean {
+  const copy = copyIn(letter);
+  return copy !== undefined && isSame(copy.key, record.key) && isSame(copy.value, record.value);
 }
 
 /** False if the letter comes from a deleted topic of the same name, where its offset meant another record. */
 function isOriginalOf(letter: DeadLetter, { topicId, record }: Original): boolean {
-  if (letter.originId === topicId) return true;
-  const copy = copyIn(letter);
-  if (copy !== undefined) return isSame(copy.key, record.key) && isSame(copy.value, record.value);
+  if (letter.source === 'share-group' && letter.originId === topicId) return true;
+  if (copyIn(letter) !== undefined) return hasCopyOf(letter, record);
   // Letters of Apache Kafka and of release 0.2 have no topic id, but a letter is never older than its original.
   return letter.originId === undefined && record.timestamp <= letter.record.timestamp;
 }

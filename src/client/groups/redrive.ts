@@ -1,5 +1,7 @@
 import { counted } from '../../base/index.ts';
+import { ResourceType } from '../../config/index.ts';
 import { ErrorCode, type KafkaRecord } from '../../protocol/index.ts';
+import { describeSettings } from '../admin/resource-settings.ts';
 import { ExplainedError, KafkaError } from '../errors.ts';
 import type { KafkaClient } from '../kafka-client.ts';
 import {
@@ -18,6 +20,7 @@ import { commitOffsets, type Member } from './group-offsets.ts';
 import { committedOffsets } from './group-state.ts';
 import { type Input, type Originals, originalsOf, recordsToSend } from './redrive-originals.ts';
 import { markIn, markOf, progressMetadata, resumeOffset } from './redrive-progress.ts';
+import { shareProgress } from './share-group-state.ts';
 
 const FETCH_BYTES = 1024 * 1024;
 /** Limit for the originals in memory, unless a single one is larger. */
@@ -28,6 +31,8 @@ interface Selection {
   /** The group whose committed offsets record the progress, so that a later run sends nothing twice. */
   readonly memory: string;
   readonly accepts: (letter: DeadLetter) => boolean;
+  /** The share group that is known to write to the topic. Its letters may go to the topics that it reads. */
+  readonly group?: string | undefined;
 }
 
 interface RedriveOptions {
@@ -37,6 +42,10 @@ interface RedriveOptions {
   readonly isAgain?: boolean;
   /** Also sends the copies in dead letters whose originals are gone, and may have been aborted. */
   readonly sendsUnchecked?: boolean;
+  /** Topics that may get letters although only the letters' headers name them. */
+  readonly targets?: readonly string[] | undefined;
+  /** Topics whose letters are left out. The progress passes them. */
+  readonly skipped?: readonly string[] | undefined;
   readonly isDryRun: boolean;
   /** Called with the number of records rebuilt from a share group's dead letters, which lack the original headers. */
   readonly onCopies?: (count: number) => void;
@@ -84,6 +93,8 @@ class Redrive {
   readonly #client: KafkaClient;
   readonly #options: RedriveOptions;
   readonly #fetcher: Fetcher;
+  /** The topics that share groups read, by group. */
+  readonly #topicsOf = new Map<string, Promise<readonly string[]>>();
   #member: Member | undefined;
   #refusedCount = 0;
   #firstRefused: string | undefined;
@@ -159,7 +170,7 @@ class Redrive {
   /** Sends in the order of the letters, since the progress is one offset. Takes and returns the mark of the last record. */
   async #sendFetched(
     fetched: Fetched,
-    { memory, accepts }: Selection,
+    { memory, accepts, group }: Selection,
     earlierMark: string | undefined,
   ): Promise<string | undefined> {
     const letters: DeadLetter[] = [];
@@ -167,7 +178,8 @@ class Redrive {
     for (const record of eachRecord(visibleRecords(fetched))) {
       last = record;
       const letter = deadLetterOf(record);
-      if (letter !== undefined && accepts(letter)) letters.push(letter);
+      if (letter === undefined || this.#options.skipped?.includes(letter.origin.topic) === true) continue;
+      if (accepts(letter)) letters.push(letter);
     }
     let done: { readonly after: number; readonly mark: string | undefined } | undefined;
     try {
@@ -181,7 +193,7 @@ class Redrive {
           continue;
         }
         for (const series of seriesOf(round)) {
-          await this.#sendSeries(fetched.position, series, originals.get(partitionKey(series[0]!.origin)));
+          await this.#sendSeries(fetched.position, series, originals.get(partitionKey(series[0]!.origin)), group);
           const { record } = series.at(-1)!;
           done = { after: record.offset + 1, mark: markOf(record) };
         }
@@ -199,17 +211,29 @@ class Redrive {
     }
   }
 
+  /** Whoever may write dead letters can name any topic in them, and would use the permissions of this client. */
+  async #isTarget(topic: string, group: string | undefined): Promise<boolean> {
+    if (this.#options.targets?.includes(topic) === true) return true;
+    if (group === undefined) return false;
+    const read = async () => (await shareProgress(this.#client, group)).map((each) => each.topic);
+    return (await this.#topicsOf.getOrInsertComputed(group, read)).includes(topic);
+  }
+
   /** `originals` is undefined if the partition of these letters does not exist. */
   async #sendSeries(
     from: TopicPartition,
     letters: readonly DeadLetter[],
     originals: Originals | undefined,
+    group: string | undefined,
   ): Promise<void> {
     const { origin } = letters[0]!;
-    const { inputs, lost, unchecked } =
-      originals === undefined ? { inputs: [], lost: letters.length, unchecked: [] } : recordsToSend(letters, originals);
+    const { inputs, lost, unchecked, unproven } =
+      originals === undefined
+        ? { inputs: [], lost: letters.length, unchecked: [], unproven: [] }
+        : recordsToSend(letters, originals);
     const { isDryRun, onCopies, sendsUnchecked } = this.#options;
     if (unchecked.length > 0 && sendsUnchecked !== true) throw uncheckedError(from, unchecked[0]!);
+    if (unproven.length > 0 && !(await this.#isTarget(origin.topic, group))) throw unprovenError(from, unproven[0]!);
     const copies = unchecked.filter(({ source }) => source === 'share-group').length;
     const refused = isDryRun ? new Map<Input, string>() : await sendValidRecords(this.#client, origin, inputs);
     this.#refusedCount += refused.size;
@@ -225,7 +249,14 @@ class Redrive {
 function uncheckedError(from: TopicPartition, { origin, record }: DeadLetter): KafkaError {
   return new ExplainedError(
     ErrorCode.INVALID_RECORD,
-    `the original of the dead letter at offset ${record.offset} of ${from.topic}-${from.partition} is gone or may not be read, so its copy may be of an aborted transaction. If ${origin.topic} has no transactions, or was read with read_committed, send unchecked copies too (--unchecked, unchecked=true)`,
+    `the original of the dead letter at offset ${record.offset} of ${from.topic}-${from.partition} is gone, differs or may not be read, so its copy may be of an aborted transaction. If ${origin.topic} has no transactions, or was read with read_committed, send unchecked copies too (--unchecked, unchecked=true)`,
+  );
+}
+
+function unprovenError(from: TopicPartition, { origin: { topic }, record }: DeadLetter): KafkaError {
+  return new ExplainedError(
+    ErrorCode.INVALID_RECORD,
+    `only its headers say that the dead letter at offset ${record.offset} of ${from.topic}-${from.partition} comes from ${topic}, and whoever writes to ${from.topic} can choose them. Allow that topic (--to ${topic}, to=${topic}), or leave its letters out (--skip ${topic}, skip=${topic})`,
   );
 }
 
@@ -238,4 +269,11 @@ function seriesOf(letters: readonly DeadLetter[]): DeadLetter[][] {
     else all.push([letter]);
   }
   return all;
+}
+
+/** The topic to which a share group writes its dead letters; '' if it has none. */
+export async function deadLetterTopicOf(client: KafkaClient, group: string): Promise<string> {
+  const resource = { resourceType: ResourceType.Group, resourceName: group };
+  const [settings] = await describeSettings(client, [resource], ['errors.deadletterqueue.topic.name']);
+  return settings?.[0]?.value ?? '';
 }

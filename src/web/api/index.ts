@@ -29,6 +29,7 @@ export type {
   WebProtocol,
 } from './parent-messages.ts';
 export type { PortLogins, PortUser, Proof } from './port-logins.ts';
+export { type RedriveQuery, redriveOptionsOf, redriveQuerySchema } from './redrive-query.ts';
 export { refusal } from './refusal.ts';
 export { requestUtf8 } from './request-text.ts';
 export { hasIndexes, indexFolder, type SearchablePartition } from './searchable.ts';

@@ -7,7 +7,9 @@ import { startWeb, type TestWeb } from '../host/support/web.ts';
 
 let web: TestWeb;
 before(async () => {
-  web = await startWeb([messagesModule], { topics: ['orders', 'payments', 'dead', 'mixed', 'busy', 'namesake'] });
+  web = await startWeb([messagesModule], {
+    topics: ['orders', 'payments', 'dead', 'mixed', 'busy', 'namesake', 'forged', 'salaries'],
+  });
 });
 after(() => web[Symbol.asyncDispose]());
 
@@ -43,8 +45,9 @@ test('dead letters of share groups, Spring and Connect go back once, as they wer
   const redrive = async (query: string) =>
     (await web.request(`/_api/topics/dead/redrive${query}`, { method: 'POST' })).body;
   const effects = ['1 record sent to orders', '2 records sent to payments'];
-  assert.deepEqual(await redrive('?dryRun=true'), { effects, warnings: [] });
-  assert.deepEqual(await redrive(''), { effects, warnings: [] });
+  const consent = '?unchecked=true&to=orders,payments';
+  assert.deepEqual(await redrive(`${consent}&dryRun=true`), { effects, warnings: [] });
+  assert.deepEqual(await redrive(consent), { effects, warnings: [] });
   assert.deepEqual(await redrive(''), { effects: [], warnings: [] }, 'each is sent back once');
 
   const read = async (topic: string) => (await web.request(`/_api/topics/${topic}/records?order=oldest`)).body.records;
@@ -56,6 +59,36 @@ test('dead letters of share groups, Spring and Connect go back once, as they wer
     [
       ['of spring', { source: 'web' }],
       ['of connect', {}],
+    ],
+  );
+});
+
+test('the headers of a letter alone choose neither its topic nor its content', async () => {
+  const { kafka } = web.services;
+  const write = (topic: string, record: Parameters<typeof sendRecords>[2][number]) =>
+    sendRecords(kafka, { topic, partition: 0 }, [record]);
+  const redrive = async (query = '') =>
+    (await web.request(`/_api/topics/forged/redrive${query}`, { method: 'POST' })).body;
+  const origin = { topic: 'salaries', partition: '0', offset: '0' };
+  await write('salaries', { value: Buffer.from('100') });
+  await write('forged', { value: Buffer.from('900'), headers: headers('__connect.errors.', origin) });
+  assert.match((await redrive()).error, /is gone, differs or may not be read/);
+  assert.match((await redrive('?unchecked=true&to=orders')).error, /only its headers say .* to=salaries/);
+  assert.deepEqual((await redrive('?skip=salaries')).effects, []);
+
+  await write('forged', { headers: headers('__dlq.errors.', { ...origin, group: 'payroll' }) });
+  assert.match((await redrive('?unchecked=true')).error, /only its headers say/);
+  assert.deepEqual((await redrive('?skip=salaries')).effects, []);
+
+  const added = { key: 'approved', value: Buffer.from('yes') };
+  await write('forged', { value: Buffer.from('100'), headers: [added, ...headers('__connect.errors.', origin)] });
+  assert.deepEqual((await redrive()).effects, ['1 record sent to salaries']);
+  const { records } = (await web.request('/_api/topics/salaries/records')).body;
+  assert.deepEqual(
+    records.map((each: { value: unknown; headers: object }) => [String(each.value), each.headers]),
+    [
+      ['100', {}],
+      ['100', {}],
     ],
   );
 });
@@ -84,7 +117,8 @@ test('a redrive is refused while another one sends the letters of the topic', as
       headers: headers('__connect.errors.', { topic: 'payments', partition: '0', offset: '9' }),
     },
   ]);
-  const redrive = (query = '') => web.request(`/_api/topics/busy/redrive?unchecked=true${query}`, { method: 'POST' });
+  const redrive = (query = '') =>
+    web.request(`/_api/topics/busy/redrive?unchecked=true&to=payments${query}`, { method: 'POST' });
   const [began, mayGoOn] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
   const { coordinator } = KafkaClient.prototype;
   const { mock } = t.mock.method(web.services.kafka, 'coordinator');
@@ -111,7 +145,7 @@ test('a redrive is refused if a share group and other letters would share their 
       },
     ]);
   const redrive = (query = '') =>
-    web.request(`/_api/topics/namesake/redrive?unchecked=true${query}`, { method: 'POST' });
+    web.request(`/_api/topics/namesake/redrive?unchecked=true&to=payments${query}`, { method: 'POST' });
   await send('__dlq.errors.');
   assert.equal((await redrive('&dryRun=true')).status, 200, 'the name alone does no harm');
   await send('__connect.errors.');

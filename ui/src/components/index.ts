@@ -14,6 +14,7 @@ export { Breakable, Name } from './name.tsx';
 export { Empty, ErrorNotice, Notice } from './notice.tsx';
 export { Page, Section, Stats } from './page.tsx';
 export { PageLink } from './page-link.tsx';
+export { useRedriveOptions } from './redrive-options.tsx';
 export { GrantFor, Refusal } from './refusal.tsx';
 export { Sparkline } from './sparkline.tsx';
 export { type Column, Table } from './table.tsx';

@@ -1,4 +1,4 @@
-import { describeSettings, type KafkaClient, ResourceType, redriveDeadLetters } from '../../../client/index.ts';
+import { deadLetterTopicOf, type KafkaClient, redriveDeadLetters } from '../../../client/index.ts';
 import type { GlobalOptions } from '../../connection/session.ts';
 import { withKafka } from '../../connection/with-kafka.ts';
 import { CommandError } from '../../failure.ts';
@@ -10,6 +10,8 @@ interface RedriveOptions extends GlobalOptions {
   readonly from?: string;
   readonly again?: boolean;
   readonly unchecked?: boolean;
+  readonly to?: readonly string[];
+  readonly skip?: readonly string[];
   readonly dryRun?: boolean;
 }
 
@@ -22,6 +24,9 @@ export async function redrive(name: string, options: RedriveOptions): Promise<vo
       topic,
       memory: `${name}.redrive`,
       accepts: (letter) => letter.source === 'share-group' && letter.name === name,
+      group: name,
+      targets: options.to,
+      skipped: options.skip,
       isAgain: options.again === true,
       sendsUnchecked: options.unchecked === true,
       isDryRun: options.dryRun === true,
@@ -51,9 +56,7 @@ export async function redrive(name: string, options: RedriveOptions): Promise<vo
 }
 
 async function deadLetterTopic(client: KafkaClient, name: string): Promise<string> {
-  const resource = { resourceType: ResourceType.Group, resourceName: name };
-  const [settings] = await describeSettings(client, [resource], [TOPIC_SETTING]);
-  const topic = settings?.[0]?.value ?? '';
+  const topic = await deadLetterTopicOf(client, name);
   if (topic !== '') return topic;
   throw new CommandError(`share group ${name} has no topic for dead letters (${TOPIC_SETTING}): name one with --from`);
 }

@@ -59,6 +59,8 @@ Examples:
     .option('--from <topic>', 'the topic with the dead letters; as the settings of the group say if not given')
     .option('--again', 'also those that were sent back before')
     .option('--unchecked', 'also copies whose originals are gone, and may have been aborted')
+    .option('--to <topic...>', 'topics that may get letters although the group does not read them')
+    .option('--skip <topic...>', 'topics whose letters are left out, also by later runs')
     .option('--dry-run', 'only count them')
     .addHelpText(
       'after',

@@ -1,25 +1,19 @@
 import { HttpError } from '../../../base/index.ts';
-import { describeSettings, type Redriven, ResourceType, redriveDeadLetters } from '../../../client/index.ts';
-import type { WebServices } from '../../api/index.ts';
+import { deadLetterTopicOf, type Redriven, redriveDeadLetters } from '../../../client/index.ts';
+import { type RedriveQuery, redriveOptionsOf, type WebServices } from '../../api/index.ts';
 import { chronikCommand, counted, type Preview } from '../preview.ts';
 
 const TOPIC_SETTING = 'errors.deadletterqueue.topic.name';
-
-export interface RedriveQuery {
-  readonly dryRun: boolean;
-  readonly unchecked: boolean;
-}
 
 /** Sends a share group's dead letters back to their original partitions, or previews that. */
 export async function redriveGroup(
   { kafka, node }: WebServices,
   group: string,
-  { dryRun: isDryRun, unchecked }: RedriveQuery,
+  query: RedriveQuery,
   signal: AbortSignal,
 ): Promise<Preview> {
-  const resource = { resourceType: ResourceType.Group, resourceName: group };
-  const [settings] = await describeSettings(kafka, [resource], [TOPIC_SETTING]);
-  const topic = settings?.[0]?.value ?? '';
+  const options = redriveOptionsOf(query);
+  const topic = await deadLetterTopicOf(kafka, group);
   if (topic === '')
     throw new HttpError(409, `${group} has no topic for dead letters: name one in its setting ${TOPIC_SETTING}`);
   const redriven = await redriveDeadLetters(kafka, {
@@ -27,8 +21,8 @@ export async function redriveGroup(
     // Shares its progress group with the command, so that each dead letter is sent back once.
     memory: `${group}.redrive`,
     accepts: ({ source, name }) => source === 'share-group' && name === group,
-    isDryRun,
-    sendsUnchecked: unchecked,
+    group,
+    ...options,
     signal,
   });
   return {
@@ -42,7 +36,15 @@ export async function redriveGroup(
             `${counted(lost, 'record')} of ${origin} cannot be sent: their partition no longer exists, or the dead letters have no copy and the originals are deleted, or in a topic that has a new id after a restore or a move by a link`,
         ),
     ],
-    command: chronikCommand(node.facts, 'share-group', 'redrive', group, ...(unchecked ? ['--unchecked'] : [])),
+    command: chronikCommand(
+      node.facts,
+      'share-group',
+      'redrive',
+      group,
+      ...(query.unchecked ? ['--unchecked'] : []),
+      ...options.targets.flatMap((each) => ['--to', each]),
+      ...options.skipped.flatMap((each) => ['--skip', each]),
+    ),
   };
 }
 

@@ -1,6 +1,6 @@
 import type { FastifyInstance } from 'fastify';
 import { Decoder } from '../../../decoding/index.ts';
-import { disconnectSignal, type WebServices } from '../../api/index.ts';
+import { disconnectSignal, type RedriveQuery, redriveQuerySchema, type WebServices } from '../../api/index.ts';
 import { listQuery } from '../list.ts';
 import { snapshotsOf } from '../snapshot/index.ts';
 import { changeOffsets, previewChange } from './change-offsets.ts';
@@ -9,7 +9,7 @@ import { describeGroup, lagChart } from './describe-group.ts';
 import { LagSampler } from './lag-sampler.ts';
 import { type GroupsQuery, groupListOf } from './list-groups.ts';
 import { type OffsetChange, offsetChangeSchema } from './offset-plan.ts';
-import { type RedriveQuery, redriveGroup } from './redrive.ts';
+import { redriveGroup } from './redrive.ts';
 import { UnreadAge } from './unread-age.ts';
 
 interface Params {
@@ -145,17 +145,7 @@ export function groupRoutes(app: FastifyInstance): void {
         tags,
         summary: 'Send the dead letters of a share group back to the topics where they come from',
         params,
-        querystring: {
-          type: 'object',
-          properties: {
-            dryRun,
-            unchecked: {
-              type: 'boolean',
-              default: false,
-              description: 'also sends copies whose originals are gone, and may have been aborted',
-            },
-          },
-        },
+        querystring: redriveQuerySchema,
       },
     },
     ({ params: { group }, query, services }, reply) => redriveGroup(services, group, query, disconnectSignal(reply)),

@@ -2,17 +2,20 @@ import type { FastifyInstance } from 'fastify';
 import { HttpError } from '../../../base/index.ts';
 import {
   type DeadLetter,
+  deadLetterTopicOf,
   type KafkaClient,
+  KafkaError,
   type Redriven,
   redriveDeadLetters,
   redriveSelections,
 } from '../../../client/index.ts';
-import { disconnectSignal } from '../../api/index.ts';
+import { ErrorCode } from '../../../protocol/index.ts';
+import { disconnectSignal, type RedriveQuery, redriveOptionsOf, redriveQuerySchema } from '../../api/index.ts';
 import { topicParams } from './record-query.ts';
 
 /** Sends dead letters back to where they come from. */
 export function redriveRoutes(app: FastifyInstance): void {
-  app.post<{ Params: { topic: string }; Querystring: { dryRun: boolean; unchecked: boolean } }>(
+  app.post<{ Params: { topic: string }; Querystring: RedriveQuery }>(
     '/_api/topics/:topic/redrive',
     {
       config: { access: 'change' },
@@ -22,17 +25,7 @@ export function redriveRoutes(app: FastifyInstance): void {
         description:
           'Knows the dead letters of share groups, Spring for Apache Kafka and Kafka Connect by their headers. Leaves out those that an earlier redrive has sent, also if `chronik share-group redrive` did it. Answers 409 while another redrive sends the same letters.',
         params: topicParams,
-        querystring: {
-          type: 'object',
-          properties: {
-            dryRun: { type: 'boolean', default: false, description: 'only says what would happen' },
-            unchecked: {
-              type: 'boolean',
-              default: false,
-              description: 'also sends copies whose originals are gone, and may have been aborted',
-            },
-          },
-        },
+        querystring: redriveQuerySchema,
         response: {
           200: {
             type: 'object',
@@ -54,7 +47,7 @@ export function redriveRoutes(app: FastifyInstance): void {
 async function redriveAll(
   kafka: KafkaClient,
   topic: string,
-  { dryRun: isDryRun, unchecked }: { readonly dryRun: boolean; readonly unchecked: boolean },
+  query: RedriveQuery,
   signal: AbortSignal,
 ): Promise<Redriven[]> {
   const groups = new Set<string>();
@@ -71,12 +64,25 @@ async function redriveAll(
       409,
       `${topic} has dead letters of a share group of the same name, and of Spring or Connect. Both would keep their progress in the group ${topic}.redrive, and letters would be skipped. Send those of the share group with chronik share-group redrive ${topic}, and give the others a dead-letter topic of their own`,
     );
-  const selections = [...groups].map((group) => ({
-    memory: `${group}.redrive`,
-    accepts: ({ source, name }: DeadLetter) => source === 'share-group' && name === group,
-  }));
+  const selections: Parameters<typeof redriveSelections>[2][number][] = [];
+  for (const group of groups)
+    selections.push({
+      memory: `${group}.redrive`,
+      accepts: ({ source, name }) => source === 'share-group' && name === group,
+      group: (await writesTo(kafka, group, topic)) ? group : undefined,
+    });
   if (hasOthers) selections.push({ memory: `${topic}.redrive`, accepts: ({ source }) => source !== 'share-group' });
-  return redriveSelections(kafka, { ...common, isDryRun, sendsUnchecked: unchecked }, selections);
+  return redriveSelections(kafka, { ...common, ...redriveOptionsOf(query) }, selections);
+}
+
+/** A letter can name any group. False also if the user may not see the group's settings. */
+async function writesTo(kafka: KafkaClient, group: string, topic: string): Promise<boolean> {
+  try {
+    return group !== '' && (await deadLetterTopicOf(kafka, group)) === topic;
+  } catch (error) {
+    if (error instanceof KafkaError && error.is(ErrorCode.GROUP_AUTHORIZATION_FAILED)) return false;
+    throw error;
+  }
 }
 
 function describe(redriven: readonly Redriven[]): { readonly effects: string[]; readonly warnings: string[] } {

@@ -1,5 +1,4 @@
-import { useState } from 'preact/hooks';
-import { ChangeDialog, Checkbox } from '../../components/index.ts';
+import { ChangeDialog, useRedriveOptions } from '../../components/index.ts';
 import type { Member } from './types.ts';
 
 interface ChangeProps {
@@ -56,23 +55,19 @@ export function RemoveMember({ group, member, onClose, onDone }: ChangeProps & {
 }
 
 export function Redrive({ group, onClose, onDone }: ChangeProps) {
-  const [unchecked, setUnchecked] = useState(false);
+  const { fields, query } = useRedriveOptions();
   return (
     <ChangeDialog
       title="Send dead letters back"
       method="POST"
-      path={`${pathOf(group)}/redrive?unchecked=${unchecked}`}
+      path={`${pathOf(group)}/redrive?${query}`}
       body={{}}
       action="Send back"
       done="The dead letters were sent back"
       onClose={onClose}
       onDone={onDone}
     >
-      <Checkbox
-        label="Also send unchecked copies, whose originals are gone"
-        checked={unchecked}
-        onChange={setUnchecked}
-      />
+      {fields}
     </ChangeDialog>
   );
 }

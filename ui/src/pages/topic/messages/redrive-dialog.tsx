@@ -1,5 +1,4 @@
-import { useState } from 'preact/hooks';
-import { ChangeDialog, Checkbox } from '../../../components/index.ts';
+import { ChangeDialog, useRedriveOptions } from '../../../components/index.ts';
 import { type RecordRow, topicPath } from './types.ts';
 
 /** Headers by which dead letters of share groups, Spring and Kafka Connect name their origin. */
@@ -11,12 +10,12 @@ export function isDeadLetter({ headers }: RecordRow): boolean {
 
 /** Sends dead letters back to where they come from. */
 export function RedriveDialog({ topic, onClose }: { topic: string; onClose: () => void }) {
-  const [unchecked, setUnchecked] = useState(false);
+  const { fields, query } = useRedriveOptions();
   return (
     <ChangeDialog
       title={`Send dead letters of ${topic} back`}
       method="POST"
-      path={`${topicPath(topic)}/redrive?unchecked=${unchecked}`}
+      path={`${topicPath(topic)}/redrive?${query}`}
       action="Send back"
       done="The dead letters are back in their topics"
       onClose={onClose}
@@ -24,11 +23,7 @@ export function RedriveDialog({ topic, onClose }: { topic: string; onClose: () =
       <p>
         Each record goes to the partition that it came from, as it was. It also stays here, but is not sent back twice.
       </p>
-      <Checkbox
-        label="Also send unchecked copies, whose originals are gone"
-        checked={unchecked}
-        onChange={setUnchecked}
-      />
+      {fields}
     </ChangeDialog>
   );
 }
