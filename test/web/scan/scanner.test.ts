@@ -115,7 +115,7 @@ describe('a scan', () => {
     const shared = new ScanThreads(web.services.schemas, { threads: 1, matchMsMax: 3_600_000 });
     const request = { ...all, topic: 'orders', ranges: await resolveRange(web.services.kafka, 'orders', {}) };
     const scannerOf = (name: string) =>
-      new Scanner({ ...web.services, user: { name, groups: [] } }, { threads: shared });
+      new Scanner({ ...web.services, user: { name, groups: [], host: '127.0.0.1' } }, { threads: shared });
     const matcher = { program: odd, parameter: { behaviour: 'hangs', at: 'v0-0' } };
     const abort = new AbortController();
     const hanging = Array.from({ length: 72 }, () => scannerOf('ada').scan({ ...request, matcher }, abort.signal));
