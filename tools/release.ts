@@ -38,7 +38,7 @@ requireValidNames();
 if (IS_PUBLISHABLE && !values.unchecked) {
   const { status } = spawnSync('bash', [join(ROOT, '.ci/run'), '--release'], { stdio: 'inherit' });
   if (status !== 0) {
-    console.error('release: not every check has passed for these files; run .ci/run --all');
+    console.error('release: not every check has passed; run .ci/run --all, and then .ci/run');
     process.exit(1);
   }
 }

@@ -39,10 +39,7 @@ jobs:
       - uses: mamba-org/setup-micromamba@v3
       - uses: actions/cache@v5
         with:
-          # Without the notes of what is installed, since each job has a new machine.
-          path: |
-            /tmp/chronik-ci/*.json
-            !/tmp/chronik-ci/setup-*
+          path: /tmp/chronik-ci/verdicts.json
           key: records-${{ matrix.suite }}-${{ github.run_id }}
           restore-keys: records-${{ matrix.suite }}-
       - name: .ci/run
@@ -57,7 +54,7 @@ jobs:
           options=(--without deployment/kubernetes --without benchmarks/large-node)
           if [[ $ALL == true ]]; then
             # The seed changes every night, also if the commit does not.
-            options+=(--fresh --seed "$((GITHUB_RUN_NUMBER * 10000))")
+            options+=(--seed "$((GITHUB_RUN_NUMBER * 10000))")
           else
             options+=(--fit)
           fi

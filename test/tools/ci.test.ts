@@ -1,33 +1,26 @@
 import assert from 'node:assert/strict';
 import { execFile, execFileSync } from 'node:child_process';
-import { existsSync, globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join, matchesGlob, relative } from 'node:path';
+import { join, matchesGlob, relative } from 'node:path';
 import { after, test } from 'node:test';
 import { promisify } from 'node:util';
 import { parse } from 'yaml';
 import { fileOf, PROGRAMS } from '../../compat/support/programs.ts';
 import type { Check } from '../../tools/ci/check.ts';
-import { CheckRunner } from '../../tools/ci/check-runner.ts';
+import { Checkout } from '../../tools/ci/checkout.ts';
+import { Ci } from '../../tools/ci/ci.ts';
 import { secondsOf } from '../../tools/ci/durations.ts';
-import { Inputs } from '../../tools/ci/inputs.ts';
-import { perform, slowdownOf } from '../../tools/ci/perform.ts';
-import {
-  BUDGET_SECONDS,
-  durationOf,
-  LIMIT_SECONDS,
-  needsOf,
-  type Plan,
-  planAll,
-  planWithin,
-} from '../../tools/ci/plan.ts';
-import { Records } from '../../tools/ci/records.ts';
-import { describeSummary, namesOf } from '../../tools/ci/report.ts';
+import { slowdownOf } from '../../tools/ci/perform.ts';
+import { BUDGET_SECONDS, durationOf, type Machine, planEach, planWithin } from '../../tools/ci/plan.ts';
+import type { Verdict } from '../../tools/ci/records.ts';
+import { namesOf } from '../../tools/ci/report.ts';
 import { CHECKS, SUITES } from '../../tools/ci/suites/index.ts';
 import { SLOW_TESTS } from '../../tools/slow-tests.ts';
 
 const onLinux = { skip: process.platform !== 'linux' };
-const wide = CHECKS.filter(({ when }) => typeof when !== 'string');
+/** What `npm ci` takes before the plan is made. */
+const NPM_SECONDS = 90;
 const folder = mkdtempSync(join(tmpdir(), 'chronik-ci-test-'));
 after(() => rmSync(folder, { recursive: true }));
 
@@ -35,257 +28,190 @@ const ci = (...options: string[]) =>
   promisify(execFile)(process.execPath, ['tools/ci/main.ts', ...options], {
     env: { ...process.env, CI_RECORDS: join(folder, 'none') },
   });
-const checkOf = (name: string, ...commands: string[]): Check => ({ name, shows: '', when: 'always', commands });
+const inTurn = (name: string, ...commands: string[]): Check => ({ name, shows: '', commands });
+const required = (name: string, ...commands: string[]): Check => ({ ...inTurn(name, ...commands), when: 'always' });
+const verdictAt = (atMs: number, isPassed = true): Verdict => ({
+  isPassed,
+  atMs,
+  commit: undefined,
+  seed: 1,
+  seconds: 1,
+  notes: '',
+});
 
-/** A small checkout, on a machine without records. */
-class Checkout {
+/** A small repository on a new machine. With `origin`, it is a clone of that. */
+class Project {
   readonly root = mkdtempSync(join(folder, 'checkout-'));
-  readonly records = new Records(`${this.root}-records`);
-  #changes = 0;
+  readonly #checks: readonly Check[];
+  output = '';
 
-  constructor() {
-    execFileSync('git', ['init', '--quiet'], { cwd: this.root });
-    this.change('src/log/index.ts');
+  constructor(checks: readonly Check[], origin?: Project) {
+    this.#checks = checks;
+    this.git(...(origin === undefined ? ['init'] : ['clone', origin.root, '.']));
+    if (origin === undefined) this.commit('first', { 'package.json': '{"version":"1.0.0"}', state: 'good' });
   }
 
-  change(file: string): void {
-    mkdirSync(dirname(join(this.root, file)), { recursive: true });
-    writeFileSync(join(this.root, file), `${this.#changes++}`);
+  git(...words: string[]): void {
+    const settings = ['user.name=test', 'user.email=test@localhost', 'commit.gpgsign=false'];
+    execFileSync('git', [...settings.flatMap((each) => ['-c', each]), ...words], { cwd: this.root, stdio: 'pipe' });
   }
 
-  get situation() {
-    return { inputs: new Inputs(this.root), records: this.records };
+  commit(subject: string, files: Readonly<Record<string, string>> = {}): void {
+    for (const [name, text] of Object.entries(files)) writeFileSync(join(this.root, name), text);
+    this.git('add', '--all');
+    this.git('commit', '--message', subject);
   }
 
-  plan(): Plan {
-    return planWithin(BUDGET_SECONDS, CHECKS, this.situation);
-  }
-
-  /** Records what a successful run of the plan would. */
-  pass({ required, optional, deferred }: Plan = planAll(CHECKS, this.situation)): void {
-    const { inputs } = this.situation;
-    for (const check of [...required, ...optional])
-      this.records.addPass(check.name, { ...inputs.of(check), seed: 1, seconds: 1, atMs: Date.now(), notes: [] });
-    for (const step of needsOf([...required, ...optional])) this.records.addInstallation(step);
-    for (const { name } of deferred) this.records.addDeferral(name);
-  }
-
-  /** Really runs the plan, and returns its summary. */
-  async run(plan: Plan, { stopAfter = '', build = 'true', secondsLeft = LIMIT_SECONDS } = {}): Promise<string> {
-    const runner = new CheckRunner(42, join(this.records.folder, 'logs'));
-    const outcome = await perform(plan, {
-      ...this.situation,
-      runner,
-      currentInputs: () => new Inputs(this.root),
-      build: checkOf('build', build),
-      needs: [],
-      setup: () => assert.fail(),
-      secondsLeft: () => secondsLeft,
+  /** One start of `.ci/run`, which is interrupted during the check after `stopAfter`. */
+  start({ stopAfter = '', build = 'true', elapsedSeconds = 0 } = {}): Ci {
+    const stop = new AbortController();
+    this.output = '';
+    return new Ci({
+      checkout: new Checkout(this.root),
+      checks: this.#checks,
+      build: inTurn('build', build),
+      installation: 'true',
+      folder: `${this.root}-machine`,
+      signal: stop.signal,
+      elapsedSeconds: () => elapsedSeconds,
       print: (text) => {
-        // By then, the next check has started.
-        if (text.startsWith(`=== ${stopAfter} `)) setImmediate(() => runner.stop());
+        this.output += `${text}\n`;
+        if (text.startsWith(`=== ${stopAfter} `)) setImmediate(() => stop.abort());
       },
     });
-    return describeSummary({ ...outcome, excluded: [], seed: 42, seconds: 1 });
+  }
+
+  runDefault(options?: Parameters<Project['start']>[0]): Promise<boolean> {
+    const started = this.start(options);
+    return started.run(planWithin(BUDGET_SECONDS, this.#checks, started.machine), {
+      seed: 42,
+      endSeconds: BUDGET_SECONDS,
+    });
+  }
+
+  assertNoRelease(reason: RegExp): void {
+    assert.equal(this.start().verifyRelease(), false);
+    assert.match(this.output, reason);
   }
 }
 
-const KILLS_CHAOS_UPGRADE = ['basics/test', 'storage/short-crash', 'cluster/short-chaos', 'releases/upgrade'];
-
-test('a change of a page runs only the checks that read it', () => {
-  const checkout = new Checkout();
-  checkout.pass();
-  checkout.change('docs/runbook.md');
-  const { required, optional, deferred } = checkout.plan();
-  assert.deepEqual([namesOf(required), optional, deferred], ['basics/test basics/package basics/manual', [], []]);
+test('on a new machine, a default run fits into its budget, and names all other checks', () => {
+  const machine: Machine = { verdicts: {}, isInstalled: () => false };
+  const plan = planWithin(BUDGET_SECONDS - NPM_SECONDS, CHECKS, machine);
+  assert.ok(NPM_SECONDS + durationOf([...plan.required, ...plan.optional], machine) <= BUDGET_SECONDS);
+  for (const name of ['basics/test', 'storage/short-crash', 'cluster/short-chaos', 'releases/upgrade'])
+    assert.ok(namesOf(plan.required).split(' ').includes(name), name);
+  assert.deepEqual(new Set([...plan.required, ...plan.optional, ...plan.deferred]), new Set(CHECKS));
 });
 
-for (const [file, readers] of [
-  ['sim/client/kafka-client.ts', ['simulator/seeds', 'simulator/cluster', 'basics/long-tests']],
-  ['bench/README.md', ['benchmarks/main']],
-  ['deploy/helm/chronik/values.yaml', ['deployment/image', 'deployment/kubernetes']],
-  ['ui/src/main.tsx', ['web/console', 'basics/package']],
-] as const) {
-  test(`a change of ${file} cancels only the passes of checks that read it`, () => {
-    const checkout = new Checkout();
-    checkout.pass();
-    checkout.change(file);
-    const again = namesOf(planAll(CHECKS, checkout.situation).required).split(' ');
-    assert.deepEqual(
-      readers.filter((name) => !again.includes(name)),
-      [],
-    );
-    assert.deepEqual(
-      again.filter((name) => /^(storage|cluster|protocol|releases)\//.test(name)),
-      [],
-    );
-  });
-}
-
-for (const module of ['log', 'raft', 'replication']) {
-  test(`a change of ${module}/ gets kills, chaos, an upgrade and the simulator within the budget`, () => {
-    const checkout = new Checkout();
-    checkout.pass();
-    checkout.change(`src/${module}/index.ts`);
-    const { required, optional, reused } = checkout.plan();
-    for (const name of [...KILLS_CHAOS_UPGRADE, 'basics/long-tests', 'simulator/raft', 'simulator/cluster'])
-      assert.ok(
-        namesOf([...required, ...optional])
-          .split(' ')
-          .includes(name),
-        name,
-      );
-    assert.ok(durationOf([...required, ...optional], checkout.records) <= BUDGET_SECONDS);
-    assert.equal(reused.size, 0);
-  });
-}
-
-for (const [module, name] of [
-  ['server', 'basics/long-server-tests'],
-  ['tiering', 'basics/long-store-tests'],
-  ['web', 'basics/long-web-tests'],
-]) {
-  test(`a change of ${module}/ gets its slow tests, however often other checks were deferred`, () => {
-    const checkout = new Checkout();
-    checkout.pass();
-    for (const check of CHECKS.filter((each) => each.name !== name))
-      for (let run = 0; run < 11; run++) checkout.records.addDeferral(check.name);
-    checkout.change(`src/${module}/index.ts`);
-    assert.ok(namesOf(checkout.plan().optional).split(' ').includes(name!));
-  });
-}
-
-test('on a new machine, the run fits into its limit, and names all other checks', () => {
-  const checkout = new Checkout();
-  const { required, optional, deferred } = checkout.plan();
-  assert.ok(durationOf([...required, ...optional], checkout.records) <= LIMIT_SECONDS);
-  for (const name of KILLS_CHAOS_UPGRADE) assert.ok(namesOf(required).split(' ').includes(name), name);
-  assert.deepEqual(new Set([...required, ...optional, ...deferred]), new Set(CHECKS));
+test('after the required checks comes one that has failed, then those whose last pass is oldest', () => {
+  const checks = [...['new', 'old', 'never', 'failed'].map((name) => inTurn(name)), required('required')];
+  const verdicts = { new: verdictAt(30), old: verdictAt(20), failed: verdictAt(40, false), required: verdictAt(50) };
+  const machine = { verdicts, isInstalled: () => true };
+  const plan = planWithin(durationOf(checks.slice(1), machine), checks, machine);
+  assert.deepEqual([plan.required, plan.optional, plan.deferred].map(namesOf), ['required', 'failed never old', 'new']);
 });
 
-test('further default runs take the deferred checks, until only those of --all are left', () => {
-  const checkout = new Checkout();
-  for (let plan = checkout.plan(); plan.required.length + plan.optional.length > 1; plan = checkout.plan())
-    checkout.pass(plan);
-  assert.equal(namesOf(checkout.plan().deferred), namesOf(CHECKS.filter(({ when }) => when === 'all')));
-});
-
-test('of two checks, the one whose paths change comes first, but the other gets its turn', () => {
-  const checkout = new Checkout();
-  const checks = ['ui/', 'src/log/'].map((path) => ({ ...checkOf(`some/${path.at(0)}`), when: [path] }));
-  checkout.pass(planAll(checks, checkout.situation));
-  const chosen = Array.from({ length: 12 }, () => {
-    checkout.change('src/log/index.ts');
-    const plan = planWithin(durationOf(checks.slice(1), checkout.records), checks, checkout.situation);
-    checkout.pass(plan);
-    return namesOf(plan.optional).at(-1);
-  });
-  assert.equal(chosen.join(''), 'ssssssssssus');
-});
-
-test('a pass holds only for the same files, commands and seed, and not with --fresh', () => {
-  const checkout = new Checkout();
-  const check = { ...checkOf('some/check', 'echo $SEED'), reads: ['test/log/'] };
-  const isReused = (other = check, more = {}): boolean =>
-    planAll([other], { ...checkout.situation, ...more }).reused.size === 1;
-  const isReusedAfter = (file: string): boolean => {
-    checkout.pass(planAll([check], checkout.situation));
-    checkout.change(file);
-    return isReused();
-  };
-  const inputs = ['unknown.txt', 'test/support/a.ts', 'test/log/a.test.ts', 'docs/a.proto', 'src/a.md'];
-  const others = ['README.md', 'docs/internals/a.md', 'test/raft/a.test.ts'];
-  assert.deepEqual([...inputs, ...others].filter(isReusedAfter), others);
-  assert.deepEqual(
-    [{ seed: 1 }, { seed: 2 }, { isFresh: true }].map((more) => isReused(check, more)),
-    [true, false, false],
-  );
-  assert.equal(isReused({ ...check, commands: ['true'] }), false);
-});
-
-test('without Git, or with a damaged record, no pass is reused', () => {
-  const checkout = new Checkout();
-  const checks = [checkOf('some/check')];
-  checkout.pass(planAll(checks, checkout.situation));
-  writeFileSync(join(checkout.records.folder, 'some-check.json'), '{"pas');
-  assert.equal(planAll(checks, checkout.situation).reused.size, 0);
-  rmSync(join(checkout.root, '.git'), { recursive: true });
-  checkout.pass(planAll(checks, checkout.situation));
-  assert.equal(planAll(checks, checkout.situation).reused.size, 0);
-});
-
-test('an interrupted run fails, and the next one continues it', onLinux, async () => {
-  const checkout = new Checkout();
-  const go = `${checkout.root}-go`;
+test('a release passes after --all was interrupted, and continued on another machine', onLinux, async () => {
+  const [go, log] = [join(folder, 'go'), join(folder, 'log')];
   const checks = [
-    checkOf('basics/test', 'true'),
-    checkOf('some/first', 'echo WIDENED: a limit'),
-    checkOf('some/second', "trap 'exit 0' TERM", `until [ -e ${go} ]; do sleep 0.05; done`),
-    checkOf('some/third', 'true'),
+    required('some/first', `echo first >> ${log}`, 'echo WIDENED: a limit'),
+    inTurn('some/second', "trap 'exit 0' TERM", `until [ -e ${go} ]; do sleep 0.05; done`),
+    { ...inTurn('some/third', `cat state >> ${log}`), when: 'all' as const },
   ];
-  assert.match(
-    await checkout.run(planAll(checks, checkout.situation), { stopAfter: 'some/first' }),
-    /^NOT FINISHED.*: some\/second some\/third\n.*\n3 passed, 2 failed$/m,
-  );
+  const first = new Project(checks);
+  first.assertNoRelease(/^some\/third has not run in .ci\/run --all\n0 passed, 3 failed$/m);
+  assert.equal(await first.start({ stopAfter: 'some/first' }).runAll(checks), false);
+  assert.match(first.output, /^NOT FINISHED.*: some\/second some\/third\n.*\n2 passed, 2 failed$/m);
+  first.assertNoRelease(/^some\/second has not run/m);
+  first.commit('work goes on', { state: 'later' });
+
+  const second = new Project(checks, first);
   writeFileSync(go, '');
-  const plan = planAll(checks, checkout.situation);
-  assert.equal(namesOf(plan.required), 'basics/test some/second some/third');
+  assert.equal(await second.start().runAll(checks), true);
+  assert.equal(readFileSync(log, 'utf8'), 'first\ngood', 'each check has run once, at the first commit');
+  second.commit('record the verdicts');
+  second.assertNoRelease(/^some\/first has not run at HEAD.*\n2 passed, 1 failed$/m);
+  assert.equal(await second.runDefault(), true);
+  assert.equal(second.start().verifyRelease(), true);
   assert.match(
-    await checkout.run(plan),
-    /^some\/first: WIDENED.*\n.*\nREUSED .*: some\/first\n.*\n4 passed, 0 failed$/,
+    second.output,
+    /^some\/first: WIDENED.*\n.*\n\w+ record the verdicts\n\w+ work goes on\n3 passed, 0 failed\n$/,
   );
+
+  writeFileSync(join(second.root, 'state'), 'edited');
+  second.assertNoRelease(/^some\/first has not run at HEAD/m);
+  second.commit('the next release', { 'package.json': '{"version":"1.1.0"}' });
+  second.assertNoRelease(/^0 passed, 3 failed$/m);
 });
 
-test('a failure keeps its output, cancels the pass, and comes first in the next run', onLinux, async () => {
-  const checkout = new Checkout();
-  const checks = [checkOf('some/other'), checkOf('some/broken', 'echo seed $SEED', 'false | true', 'echo no')].map(
-    (check) => ({ ...check, when: [] }),
-  );
-  checkout.pass(planAll(checks.slice(1), checkout.situation));
-  const summary = await checkout.run(planAll(checks.slice(1), { ...checkout.situation, isFresh: true }));
-  const [, logFile] = /output in (\S+); .*\.ci\/run --seed 42 some\/broken\n.*\n1 passed, 1 failed$/.exec(summary)!;
+test('a release fails for a failed check, until it passes at a later commit', onLinux, async () => {
+  const checks = [required('some/fine', 'true'), inTurn('some/broken', 'grep good state')];
+  const project = new Project(checks);
+  project.commit('break it', { state: 'bad' });
+  assert.equal(await project.start().runAll(checks), false);
+  project.commit('fix it', { state: 'good' });
+  assert.equal(await project.runDefault(), true);
+  project.assertNoRelease(/^some\/broken has failed in .ci\/run --all\n1 passed, 1 failed$/m);
+  assert.equal(namesOf(project.start().planAll(checks, false).plan.required), 'some/broken');
+  assert.equal(project.start().planAll(checks, true).plan.required.length, 2);
+  assert.equal(await project.start().runAll(checks), true);
+  assert.equal(project.start().verifyRelease(), true);
+
+  project.commit('break it again', { state: 'bad' });
+  assert.equal(await project.runDefault(), false);
+  project.assertNoRelease(/^some\/broken has failed at HEAD/m);
+  project.git('checkout', '--orphan', 'unrelated');
+  project.commit('another history');
+  project.assertNoRelease(/^some\/fine has not run in .ci\/run --all$/m);
+});
+
+test('a failure keeps its output, and says how to repeat it', onLinux, async () => {
+  const project = new Project([required('some/broken', 'echo seed $SEED', 'false | true', 'echo no')]);
+  assert.equal(await project.runDefault(), false);
+  const [, logFile] = /output in (\S+); .*\.ci\/run --seed 42 some\/broken\n.*\n1 passed, 1 failed\n$/.exec(
+    project.output,
+  )!;
   assert.equal(readFileSync(logFile!, 'utf8'), 'seed 42\n');
-  assert.equal(namesOf(planWithin(BUDGET_SECONDS, checks, checkout.situation).optional), 'some/broken some/other');
 });
 
 test('after a failed build, the checks count as failed', onLinux, async () => {
-  const checkout = new Checkout();
-  const summary = await checkout.run(planAll([checkOf('some/check')], checkout.situation), { build: 'false' });
-  assert.match(summary, /^NOT FINISHED.*: some\/check\n.*\n.*\n0 passed, 2 failed$/m);
+  const project = new Project([required('some/check')]);
+  assert.equal(await project.runDefault({ build: 'false' }), false);
+  assert.match(project.output, /^NOT FINISHED.*: some\/check\n.*\n.*\n0 passed, 2 failed$/m);
 });
 
-test('a run that is late defers optional checks, but no required one', onLinux, async () => {
-  const checkout = new Checkout();
-  const checks = [checkOf('some/required'), { ...checkOf('some/optional'), when: [] }];
-  const summary = await checkout.run(planWithin(BUDGET_SECONDS, checks, checkout.situation), { secondsLeft: 0 });
-  assert.match(summary, /^DEFERRED .*\.ci\/run some\/optional\n.*\n2 passed, 0 failed$/m);
-  assert.equal(checkout.records.of('some/optional').deferrals, 1);
+test('a run that is late starts no optional check that cannot fit, but each required one', onLinux, async () => {
+  const project = new Project([required('some/required'), inTurn('some/optional')]);
+  assert.equal(await project.runDefault({ elapsedSeconds: BUDGET_SECONDS - secondsOf('some/optional') + 1 }), true);
+  assert.match(project.output, /^DEFERRED .*\.ci\/run some\/optional\n.*\n2 passed, 0 failed$/m);
 });
 
 test('a machine that is slower than recorded expects the same of the next check', () => {
   const after = (times: number): number =>
     slowdownOf([
-      { check: checkOf('setup'), seconds: 5000 },
-      { check: checkOf('basics/test'), seconds: times * secondsOf('basics/test') },
+      { check: inTurn('setup'), seconds: 5000 },
+      { check: inTurn('basics/test'), seconds: times * secondsOf('basics/test') },
     ]);
   assert.deepEqual([after(0.5), after(2)], [1, 2]);
 });
 
-test('no pass is recorded if a file changes during the run', onLinux, async () => {
-  const checkout = new Checkout();
-  await checkout.run(planAll([checkOf('some/check', `touch ${checkout.root}/new`)], checkout.situation));
-  assert.deepEqual(checkout.records.of('some/check').passes, []);
+test('a pass belongs to no commit if a file changes during the run', onLinux, async () => {
+  const project = new Project([]);
+  await project.start().run(planEach([required('some/check', 'touch new')]), { seed: 1 });
+  const { isPassed, commit } = project.start().machine.verdicts['some/check']!;
+  assert.deepEqual([isPassed, commit], [true, undefined]);
 });
 
-test('a release fails while a check lacks a pass', async () => {
-  await assert.rejects(ci('--release'), { code: 1, stdout: /^cluster\/soak has no pass.*\n0 passed, \d+ failed\n$/ms });
+test('--release fails on a machine that has run nothing', async () => {
+  await assert.rejects(ci('--release'), { code: 1, stdout: /^basics\/test has .*\n\d+ passed, \d+ failed\n$/ms });
 });
 
 test('a name stands for a whole suite or one check, and --without leaves out either', async () => {
   const names = ['releases', 'web', 'storage/crash', '--without', 'web', '--without', 'releases/upgrade'];
   assert.match(
     (await ci('--plan', ...names)).stdout,
-    /^seed 1; .*\nstorage +runs +crash\nreleases +runs +newest-data interface-and-data previous-manual way-back older-upgrades\n$/,
+    /^seed 1; .*\nstorage +runs +crash\nreleases +runs +newest-data interface-and-data previous-manual way-back older-upgrades\nEXCLUDED .* releases\/upgrade\n$/,
   );
   assert.ok(!existsSync(join(folder, 'none')));
 });
@@ -309,14 +235,6 @@ test('compat/run.ts knows each program in the folders of the suites', () => {
 
 test('the quick checks install nothing', () => {
   for (const { when, needs } of CHECKS) if (when === 'quick') assert.equal(needs, undefined);
-});
-
-test('every path of a check exists', () => {
-  const paths = new Set([...wide.flatMap(({ when }) => when), ...CHECKS.flatMap(({ reads }) => reads ?? [])]);
-  assert.deepEqual(
-    [...paths].filter((path) => globSync(`${path}*`).length === 0),
-    [],
-  );
 });
 
 test('some check runs each program of compat/ and bench/, and each long test', () => {
@@ -350,24 +268,6 @@ test('one check runs each slow test that `npm test` leaves out', () => {
     [],
   );
   assert.deepEqual(globSync(SLOW_TESTS).sort(), SLOW_TESTS);
-});
-
-test('the programs that read pages are known, so that `reads` of their checks can name the pages', () => {
-  const programs = globSync(['compat/**/*.ts', 'test/**/*.long.ts', 'test/support/**/*.ts', ...SLOW_TESTS], {
-    exclude: ['**/node_modules'],
-  });
-  const readsPage = /['`/](docs\/[\w/*-]+|README|CHANGELOG)\.md['`]|'docs',|docs\/pages\.ts/;
-  assert.deepEqual(programs.filter((file) => readsPage.test(readFileSync(file, 'utf8'))).sort(), [
-    'compat/basics/manual.ts',
-    'compat/basics/manual/previous-release.ts',
-    'compat/deployment/dashboards.ts',
-    'compat/promise/declared.ts',
-    'compat/protocol/access.ts',
-    'compat/protocol/clients.ts',
-    'compat/web/duckdb.ts',
-    'compat/web/shippers/daemons.ts',
-    'test/package/package.long.ts',
-  ]);
 });
 
 test('an unknown check is an error', async () => {

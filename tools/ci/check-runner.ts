@@ -1,7 +1,7 @@
-import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
+import { spawn } from 'node:child_process';
+import { addAbortListener, once } from 'node:events';
 import { appendFileSync, closeSync, mkdirSync, openSync, readFileSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { delimiter, join } from 'node:path';
 import type { Check } from './check.ts';
 import { secondsOf } from './durations.ts';
 
@@ -24,18 +24,21 @@ function limitSeconds({ name, lane }: Check): number {
 
 /** Runs checks as process groups, and keeps the output of those that do not pass. */
 export class CheckRunner {
-  readonly seed: number;
+  readonly #root: string;
+  readonly #seed: number;
   readonly #folder: string;
-  readonly #running = new Set<ChildProcess>();
-  #isStopped = false;
+  readonly #signal: AbortSignal;
 
-  constructor(seed: number, logFolder: string) {
-    this.seed = seed;
+  /** `signal` ends the checks that run. */
+  constructor(root: string, seed: number, logFolder: string, signal: AbortSignal) {
+    this.#root = root;
+    this.#seed = seed;
     this.#folder = logFolder;
+    this.#signal = signal;
   }
 
   get isStopped(): boolean {
-    return this.#isStopped;
+    return this.#signal.aborted;
   }
 
   async run(check: Check): Promise<Result> {
@@ -46,26 +49,21 @@ export class CheckRunner {
     const log = openSync(logFile, 'w');
     const script = ['set -euo pipefail', ...check.commands].join('\n');
     const command = [...(check.lane === 'background' ? ['nice'] : []), 'bash', '-c', script];
+    const PATH = join(this.#root, 'node_modules/.bin') + delimiter + process.env['PATH'];
     // `timeout` makes the process group, and passes signals on to it.
     const child = spawn('timeout', ['--kill-after=20', `${limitSeconds(check)}`, ...command], {
       stdio: ['ignore', log, log],
-      env: { ...process.env, SEED: `${this.seed}`, AWS_EC2_METADATA_DISABLED: 'true' },
+      cwd: this.#root,
+      env: { ...process.env, PATH, SEED: `${this.#seed}`, AWS_EC2_METADATA_DISABLED: 'true' },
     });
     closeSync(log);
-    this.#running.add(child);
+    using _ = addAbortListener(this.#signal, () => child.kill('SIGTERM'));
     const [code] = (await once(child, 'exit')) as [number | null];
-    this.#running.delete(child);
     if (code === TIMED_OUT) appendFileSync(logFile, `${check.name} was ended after ${limitSeconds(check)} s\n`);
     const lines = readFileSync(logFile, 'utf8').trimEnd().split('\n');
     // A program may answer the signal with 0, although it has not finished.
-    const outcome = this.#isStopped ? 'interrupted' : code === 0 ? 'passed' : 'failed';
+    const outcome = this.isStopped ? 'interrupted' : code === 0 ? 'passed' : 'failed';
     if (outcome === 'passed') rmSync(logFile);
     return { check, outcome, seconds: (performance.now() - startMs) / 1000, lines, logFile };
-  }
-
-  /** Ends the checks that run. */
-  stop(): void {
-    this.#isStopped = true;
-    for (const child of this.#running) child.kill('SIGTERM');
   }
 }

@@ -5,23 +5,19 @@ export interface Check {
   /** What it checks, for the table of `--help`. */
   readonly shows: string;
   /**
-   * `quick`: every run needs a pass. `always`: every run except --quick. `all`: only with --all, or by name. A list of
-   * paths: when it fits into a default run, and sooner if a file below one of the paths has changed since it passed.
+   * `quick`: in every run. `always`: in every run except --quick. `all`: only with --all, or by name. Without it, the
+   * check takes turns with the others in the time that a default run has left.
    */
-  readonly when: 'quick' | 'always' | 'all' | readonly string[];
-  /** With a list of paths: after a change of these, the check comes before others, however often they were deferred. */
-  readonly isUrgent?: true;
-  /** Paths that it reads, beyond those in `when` and the inputs of every check; see `inputs.ts`. */
-  readonly reads?: readonly string[];
+  readonly when?: 'quick' | 'always' | 'all';
   /** Bash commands, run until one fails. `$SEED` is the seed of the run. */
   readonly commands: readonly string[];
   /** Steps of compat/setup.sh. A `quick` check has none, so that it needs neither Java, Go nor root. */
   readonly needs?: readonly string[];
   /**
-   * `background`: uses one core at low priority, beside checks that mostly wait. `alone`: has time limits, so it runs
-   * before the background starts.
+   * `first`: runs during the installation, beside no other check. `alone`: has time limits, so it runs before the background starts.
+   * `background`: uses one core at low priority, beside checks that mostly wait.
    */
-  readonly lane?: 'background' | 'alone';
+  readonly lane?: 'first' | 'alone' | 'background';
 }
 
 export interface Suite {
@@ -30,15 +26,11 @@ export interface Suite {
   readonly checks: readonly Check[];
 }
 
-/** The check with the README's test command. It runs first, and its passes are never reused. */
-export const UNIT_TESTS = 'basics/test';
+/** Makes a suite, and puts its name before those of its checks. */
+export function suite(name: string, shows: string, checks: readonly Check[]): Suite {
+  return { name, shows, checks: checks.map((check) => ({ ...check, name: `${name}/${check.name}` })) };
+}
 
-/** Makes a suite, and puts its name before those of its checks. All of them read `reads`. */
-export function suite(name: string, shows: string, checks: readonly Check[], reads: readonly string[] = []): Suite {
-  const own = (check: Check): Check => ({
-    ...check,
-    name: `${name}/${check.name}`,
-    reads: [...reads, ...(check.reads ?? [])],
-  });
-  return { name, shows, checks: checks.map(own) };
+export function isRequired({ when }: Check): boolean {
+  return when === 'quick' || when === 'always';
 }

@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import type { Check } from './check.ts';
-import type { Records } from './records.ts';
+import type { Verdict } from './records.ts';
 
 const FILE = new URL('durations.json', import.meta.url);
 /** For a check that was never measured. */
@@ -21,9 +21,13 @@ export function recordedSecondsOf(checks: readonly Check[]): number {
 }
 
 /** Writes the duration of the last pass of each check to durations.json. Returns the names that have no pass. */
-export function saveDurations(names: readonly string[], records: Records): string[] {
-  const measured = (name: string): number | undefined => records.of(name).passes[0]?.seconds;
-  const entries = names.map((name) => [name, Math.ceil(measured(name) ?? secondsOf(name))]);
+export function saveDurations(
+  names: readonly string[],
+  verdicts: Readonly<Partial<Record<string, Verdict>>>,
+): string[] {
+  const measured = (name: string): number | undefined =>
+    verdicts[name]?.isPassed ? verdicts[name].seconds : undefined;
+  const entries = names.map((name) => [name, measured(name) ?? secondsOf(name)]);
   writeFileSync(FILE, `${JSON.stringify(Object.fromEntries(entries), null, 2)}\n`);
   return names.filter((name) => measured(name) === undefined);
 }

@@ -7,7 +7,7 @@ const LINES_OF_PASSED = 15;
 const LINES_OF_FAILED = 400;
 const LINES_IN_SUMMARY = 60;
 
-export interface Outcome extends Pick<Plan, 'deferred' | 'reused'> {
+export interface Outcome extends Pick<Plan, 'deferred'> {
   readonly results: readonly Result[];
   /** Checks that should have run, but did not start, after an interruption or a failed build. */
   readonly skipped: readonly Check[];
@@ -29,24 +29,21 @@ export function failuresOf({ results, skipped }: Outcome): Check[] {
 
 /** The table of `--help`: every check, with when it runs and its recorded duration. */
 export function describeSuites(suites: readonly Suite[]): string {
-  const rowOf = ({ name, when, isUrgent, shows }: Check): string => {
-    const runs = typeof when === 'string' ? when : isUrgent ? 'changed' : 'in turn';
-    return `  ${name.padEnd(29)}${runs.padEnd(9)}${`${secondsOf(name)}`.padStart(4)} s  ${shows}`;
-  };
+  const rowOf = ({ name, when, shows }: Check): string =>
+    `  ${name.padEnd(29)}${(when ?? 'in turn').padEnd(9)}${`${secondsOf(name)}`.padStart(4)} s  ${shows}`;
   return [
     ...suites.flatMap(({ name, shows, checks }) => ['', `${name}: ${shows}`, ...checks.map(rowOf)]),
     '',
-    'quick     every run needs a pass',
-    'always    every run except --quick needs a pass',
-    'changed   next if its own paths have changed, otherwise in turn',
-    'in turn   if it fits into the run; first those whose own paths have changed or that were deferred most often',
+    'quick     in every run',
+    'always    in every run except --quick',
+    'in turn   if it fits into a default run; first those whose last pass is oldest',
     'all       only with --all, or by name',
   ].join('\n');
 }
 
-/** For each suite, the checks that run, those whose pass is reused, and those that are deferred. */
-export function describePlan(suites: readonly Suite[], { required, optional, reused, deferred }: Plan): string {
-  const groups = Object.entries({ runs: [...required, ...optional], reused: [...reused.keys()], deferred });
+/** For each suite, the checks that run, and those that are deferred. */
+export function describePlan(suites: readonly Suite[], { required, optional, deferred }: Plan): string {
+  const groups = Object.entries({ runs: [...required, ...optional], deferred });
   const rowsOf = ({ name, checks }: Suite): string[] =>
     groups.flatMap(([label, group]) => {
       const names = namesOf(checks.filter((check) => group.includes(check))).replaceAll(`${name}/`, '');
@@ -63,16 +60,9 @@ export function describeResult({ check, outcome, seconds, lines, logFile }: Resu
   ].join('\n');
 }
 
-export interface Summary extends Outcome {
-  /** Checks that --without names. */
-  readonly excluded: readonly Check[];
-  readonly seed: number;
-  readonly seconds: number;
-}
-
 /** The end of the output. It repeats the failures, because many readers see only the last lines. */
-export function describeSummary(summary: Summary): string {
-  const { results, reused, deferred, excluded, seed, seconds } = summary;
+export function describeSummary(summary: Outcome, seed: number, seconds: number): string {
+  const { results, deferred } = summary;
   const failed = results.filter(({ outcome }) => outcome === 'failed');
   const unfinished = failuresOf(summary).filter((check) => !failed.some((result) => result.check === check));
   const text = failed.flatMap(({ check, lines }) => [`=== ${check.name} FAILED`, ...lines.slice(-LINES_IN_SUMMARY)]);
@@ -80,16 +70,12 @@ export function describeSummary(summary: Summary): string {
     if (checks.length > 0) text.push(`${label} ${namesOf(checks)}`);
   };
   for (const { check, lines } of results) text.push(...notesOf(lines).map((note) => `${check.name}: ${note}`));
-  for (const [check, { notes }] of reused) text.push(...notes.map((note) => `${check.name}: ${note}`));
   text.push(`seconds: ${results.map((result) => `${result.check.name} ${result.seconds.toFixed(0)}`).join(', ')}`);
-  list('REUSED an earlier pass for the same inputs (--fresh runs them again):', [...reused.keys()]);
-  list('EXCLUDED by --without:', excluded);
-  list('DEFERRED to later runs for lack of time; run them now with: .ci/run', deferred);
-  list('NOT FINISHED, and counted as failed; the same command without --fresh continues:', unfinished);
+  list('DEFERRED for lack of time; run them now with: .ci/run', deferred);
+  list('NOT FINISHED, and counted as failed:', unfinished);
   for (const { check, logFile } of failed)
     text.push(`FAILED, with its output in ${logFile}; repeat with: .ci/run --seed ${seed} ${check.name}`);
-  const counts = `${reused.size} reused, ${deferred.length} deferred`;
-  text.push(`seed ${seed}, ${Math.floor(seconds / 60)} min ${Math.floor(seconds % 60)} s, ${counts}`);
+  text.push(`seed ${seed}, ${Math.floor(seconds / 60)} min ${Math.floor(seconds % 60)} s, ${deferred.length} deferred`);
   const passed = results.filter(({ outcome }) => outcome === 'passed');
   text.push(`${passed.length} passed, ${failed.length + unfinished.length} failed`);
   return text.join('\n');

@@ -1,5 +1,5 @@
 import { suite } from '../check.ts';
-import { CLIENTS, CLUSTER, LINKS, LOSSES, STORAGE, scenarios, src, WAY_BACK } from './shared.ts';
+import { CLIENTS, LOSSES, scenarios, WAY_BACK } from './shared.ts';
 
 export const cluster = suite('cluster', 'several real nodes under faults', [
   {
@@ -12,20 +12,12 @@ export const cluster = suite('cluster', 'several real nodes under faults', [
   {
     name: 'losses',
     shows: 'the loss of addresses, of the only replica, of a majority',
-    when: [
-      ...STORAGE,
-      ...CLUSTER,
-      'src/coordinator/stored-',
-      'src/coordinator/transaction/stored-',
-      'compat/cluster/scenarios/losses',
-    ],
     needs: CLIENTS,
     commands: [scenarios(LOSSES)],
   },
   {
     name: 'leader-kills',
     shows: 'a million records while leaders are killed',
-    when: [...STORAGE, ...CLUSTER, 'compat/cluster/leader-kills.ts'],
     needs: CLIENTS,
     commands: ['node compat/run.ts cluster/leader-kills --seed $SEED'],
   },
@@ -33,7 +25,6 @@ export const cluster = suite('cluster', 'several real nodes under faults', [
   ...[1, 2, 3].map((part) => ({
     name: `scenarios-${part}`,
     shows: `failover, restarts, membership and tools, part ${part} of 3`,
-    when: [...STORAGE, ...CLUSTER, ...src('coordinator'), 'compat/cluster/scenarios', 'test/support/system/'],
     needs: CLIENTS,
     commands: [
       `node compat/run.ts cluster/scenarios --seed $SEED --except rolling-upgrade,${WAY_BACK},${LOSSES} --part ${part}/3`,
@@ -42,14 +33,12 @@ export const cluster = suite('cluster', 'several real nodes under faults', [
   {
     name: 'chaos',
     shows: 'five minutes of random faults',
-    when: [...STORAGE, ...CLUSTER, 'compat/cluster/chaos'],
     needs: CLIENTS,
     commands: ['bash .ci/checks/chaos.sh --minutes 5 --seed $((SEED + 1))'],
   },
   {
     name: 'links',
     shows: 'a move from Apache Kafka',
-    when: [...LINKS, 'compat/cluster/links'],
     needs: CLIENTS,
     commands: ['node compat/run.ts cluster/links --seed $SEED'],
   },

@@ -9,7 +9,7 @@ import { simulator } from './simulator.ts';
 import { storage } from './storage.ts';
 import { web } from './web.ts';
 
-/** In order of priority: of two equally urgent checks, the earlier one gets the time. */
+/** In order of priority: of two checks that have never passed, the earlier one gets the time. */
 export const SUITES: readonly Suite[] = [
   basics,
   storage,

@@ -1,12 +1,11 @@
 import { suite } from '../check.ts';
-import { CLIENTS, KAFKA, SECURITY, src } from './shared.ts';
+import { CLIENTS } from './shared.ts';
 
 export const protocol = suite('protocol', "Kafka's protocol, with real clients and beside Apache Kafka", [
   {
     name: 'some-clients',
     shows: 'one real client for each check, and raw requests with recorded answers',
     when: 'always',
-    reads: ['deploy/alerts.yaml'],
     needs: CLIENTS,
     commands: [
       'node compat/run.ts protocol/clients --jobs 3 --sample --skip java-tools,java-connect',
@@ -16,23 +15,18 @@ export const protocol = suite('protocol', "Kafka's protocol, with real clients a
   {
     name: 'ports',
     shows: 'what a stranger can reach, compared with --check',
-    when: [...SECURITY, ...src('server', 'http', 'web/host'), 'compat/protocol/ports'],
-    isUrgent: true,
     needs: ['debian'],
     commands: ['node compat/run.ts protocol/ports'],
   },
   {
     name: 'clients',
     shows: "all real clients, Kafka's tools and Kafka Connect",
-    when: [...KAFKA, 'compat/clients/', 'compat/protocol/clients'],
-    reads: ['deploy/alerts.yaml'],
     needs: CLIENTS,
     commands: ['node compat/run.ts protocol/clients --jobs 3'],
   },
   {
     name: 'hostile',
     shows: 'damaged requests and floods',
-    when: [...KAFKA, 'compat/protocol/hostile.ts'],
     needs: ['go'],
     commands: [
       'node compat/run.ts protocol/hostile --seed $SEED',
@@ -42,12 +36,6 @@ export const protocol = suite('protocol', "Kafka's protocol, with real clients a
   {
     name: 'differential',
     shows: 'generated requests, compared with Apache Kafka',
-    when: [
-      ...KAFKA,
-      ...SECURITY,
-      ...src('metadata', 'replication/append', 'log/state'),
-      'compat/protocol/differential',
-    ],
     needs: ['java', 'newest-kafka'],
     // The seeds are fixed, because new ones also find rare differences that no change has caused.
     commands: ['node compat/run.ts protocol/differential'],
@@ -55,15 +43,12 @@ export const protocol = suite('protocol', "Kafka's protocol, with real clients a
   {
     name: 'client-pipeline',
     shows: 'a dictionary through three clients, with kills',
-    when: [...KAFKA, ...src('log'), 'compat/protocol/client-pipeline.ts'],
     needs: [...CLIENTS, 'corpus'],
     commands: ['node compat/run.ts protocol/client-pipeline'],
   },
   {
     name: 'security',
     shows: 'TLS, logins and delegation tokens',
-    when: [...SECURITY, 'compat/protocol/access', 'compat/protocol/logins.ts', 'compat/protocol/delegation-tokens.ts'],
-    reads: ['docs/differences.md'],
     needs: CLIENTS,
     commands: [
       'node compat/run.ts protocol/access',

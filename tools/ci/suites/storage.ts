@@ -1,5 +1,5 @@
 import { suite } from '../check.ts';
-import { CLIENTS, S3, STORAGE, STORE, src } from './shared.ts';
+import { CLIENTS, S3 } from './shared.ts';
 
 export const storage = suite('storage', 'records on disks and in object stores', [
   {
@@ -12,21 +12,12 @@ export const storage = suite('storage', 'records on disks and in object stores',
   {
     name: 'crash',
     shows: 'the same with 50 other kills, and the other size of memory',
-    when: [...STORAGE, 'compat/storage/crash.ts'],
     needs: ['go'],
     commands: ['node compat/run.ts storage/crash --kills 50 --seed $((SEED + 1))'],
   },
   {
     name: 'object-store',
     shows: 'tiering and backups with a real S3 server',
-    when: [
-      ...STORE,
-      ...src('backup'),
-      'compat/storage/tiered',
-      'compat/storage/object-store',
-      'compat/storage/backup.ts',
-      'compat/support/object-stores.ts',
-    ],
     needs: S3,
     commands: [
       'node compat/run.ts storage/object-store',
@@ -38,7 +29,6 @@ export const storage = suite('storage', 'records on disks and in object stores',
   {
     name: 'azure',
     shows: 'tiering, backups and disaster recovery with an emulator of Azure Blob Storage',
-    when: [...src('object-store'), 'compat/storage/azure.ts', 'compat/support/object-stores.ts'],
     needs: [...CLIENTS, 'azurite'],
     commands: [
       'node compat/run.ts storage/azure',
