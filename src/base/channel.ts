@@ -11,15 +11,17 @@ export type ChannelMessage =
 /** Functions with one parameter. Parameters and results must be plain data. */
 export type ChannelMethods<Methods> = { readonly [Name in keyof Methods]: (parameter: never) => unknown };
 
+type Send = (message: ChannelMessage, transfer?: ArrayBuffer[]) => void;
+
 /** Calls functions in another thread or process, and serves its calls. Errors keep `message` and `statusCode`. */
 export class Channel<Remote extends ChannelMethods<Remote>> {
-  readonly #send: (message: ChannelMessage) => void;
+  readonly #send: Send;
   readonly #methods: object;
   readonly #waiting = new Map<number, PromiseWithResolvers<unknown>>();
   #lastId = 0;
 
   /** `methods`: the functions that the other side may call. */
-  constructor(send: (message: ChannelMessage) => void, methods: object = {}) {
+  constructor(send: Send, methods: object = {}) {
     this.#send = send;
     this.#methods = methods;
   }
@@ -28,6 +30,7 @@ export class Channel<Remote extends ChannelMethods<Remote>> {
     name: Name,
     parameter: Parameters<Remote[Name]>[0],
     signal?: AbortSignal,
+    transfer?: readonly ArrayBuffer[],
   ): Promise<Awaited<ReturnType<Remote[Name]>>> {
     const id = ++this.#lastId;
     const reply = Promise.withResolvers<unknown>();
@@ -35,7 +38,7 @@ export class Channel<Remote extends ChannelMethods<Remote>> {
     signal?.addEventListener('abort', abort);
     this.#waiting.set(id, reply);
     try {
-      this.#send({ kind: 'call', id, name, parameter });
+      this.#send({ kind: 'call', id, name, parameter }, transfer && [...transfer]);
       return (await reply.promise) as Awaited<ReturnType<Remote[Name]>>;
     } finally {
       this.#waiting.delete(id);

@@ -78,6 +78,7 @@ export { SmallCopies } from './small-copies.ts';
 export { FairSteps, runInSteps, Steps } from './steps.ts';
 export { strictText } from './strict-text.ts';
 export type { Symptom, SymptomKind } from './symptom.ts';
+export { Thread } from './thread.ts';
 export { lowerThreadPriority } from './thread-priority.ts';
 export { TokenBucket } from './token-bucket.ts';
 export type { TransferableBuffer } from './transferable-buffer.ts';

@@ -72,9 +72,23 @@ export interface BucketRequests {
   takeTraffic(): Traffic;
 }
 
-export type ToBucketThread =
-  | { readonly id: number; readonly name: BucketCallName; readonly input: BucketInput<BucketCallName> }
-  | { readonly id: number; readonly name: 'cancel' };
+export interface BucketMethods {
+  run(call: {
+    readonly id: number;
+    readonly name: BucketCallName;
+    readonly input: BucketInput<BucketCallName>;
+  }): Promise<BucketReply>;
+}
+
+export interface BucketReply {
+  readonly output?: BucketOutput<BucketCallName>;
+  readonly failure?: { readonly reason: ObjectStoreFailure; readonly message: string };
+}
+
+export interface Cancellation {
+  readonly kind: 'cancel';
+  readonly id: number;
+}
 
 export type Outcome = ObjectStoreFailure | 'ok' | 'cancelled';
 
@@ -92,9 +106,4 @@ export interface Traffic {
   readonly receivedBytes: number;
 }
 
-export interface FromBucketThread {
-  readonly id: number;
-  readonly output?: BucketOutput<BucketCallName>;
-  readonly failure?: { readonly reason: ObjectStoreFailure; readonly message: string };
-  readonly traffic: Traffic;
-}
+export type TrafficReport = Traffic & { readonly kind: 'traffic' };
