@@ -4,6 +4,7 @@ import { isRestoring } from './restoring.ts';
 import { brokerSchema, brokerSynonyms, groupBound, groupSchema, topicSchema, topicSynonyms } from './schema/index.ts';
 import { schemaRulesOf } from './schema-rules.ts';
 import { fileKey } from './secret-file.ts';
+import { timeFieldsOf } from './time-fields.ts';
 import { ConfigSource, type LiveConfig, type Overrides, type SourcedValue, type TopicSettings } from './types.ts';
 import { isTrue, splitList } from './values.ts';
 import { writeCachingOf } from './write-caching.ts';
@@ -237,6 +238,7 @@ export class ServerConfig implements LiveConfig {
             partitionBy:
               overrides.get('iceberg.partition.by')?.trim() ?? topicSchema.get('iceberg.partition.by')!.defaultValue!,
             snapshotRetentionMs: number('iceberg.snapshot.retention.ms'),
+            timeFields: timeFieldsOf(overrides),
           }
         : undefined,
     };

@@ -1,4 +1,3 @@
-import type { Overrides } from './types.ts';
 import { splitList } from './values.ts';
 
 const TIME_UNITS = ['s', 'ms', 'us', 'ns'] as const;
@@ -19,6 +18,6 @@ export function parseTimeFields(text: string): TimeFields | undefined {
   return [...fields];
 }
 
-export function timeFieldsOf(overrides: Overrides): TimeFields {
+export function timeFieldsOf(overrides: ReadonlyMap<string, string>): TimeFields {
   return parseTimeFields(overrides.get('time.fields') ?? '') ?? [];
 }

@@ -1,4 +1,5 @@
 import type { SchemaRules } from '../api/index.ts';
+import type { TimeFields } from './time-fields.ts';
 
 /** The source of a value, with the numbers of DescribeConfigs (ConfigSource). */
 export const ConfigSource = {
@@ -96,6 +97,7 @@ export interface IcebergSettings {
   readonly commitIntervalMs: number;
   readonly partitionBy: string;
   readonly snapshotRetentionMs: number;
+  readonly timeFields?: TimeFields;
 }
 
 /** The values that were set at one level, for example for one topic or group, by name. */

@@ -51,6 +51,7 @@ export class EngineProcess {
       ...schemaMethods(services.schemas),
       ...storeAnswers(services),
       source: (topic) => scanSource(services, topic),
+      timeFields: (topic) => services.host.ownNode.ask('timeFields', topic),
     };
     this.#channel = new Channel((message) => this.#send(message), methods);
     child.on('message', (message: FromEngine) => this.#receive(message));

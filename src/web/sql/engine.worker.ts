@@ -64,7 +64,15 @@ async function open({ address, limits, folder: own, linkFolder }: EngineStart): 
   lowerPriority(limits.niceness);
   const findSource = (topic: string): Promise<ScanSource> => channel.call('source', topic);
   const store = linkFolder === null ? undefined : storeIn(linkFolder);
-  return { store, duck, kafka, decoder, send, findSource, catalog: new Catalog(kafka, findSource, decoder, schemas) };
+  return {
+    store,
+    duck,
+    kafka,
+    decoder,
+    send,
+    findSource,
+    catalog: new Catalog(kafka, findSource, decoder, schemas, (topic) => channel.call('timeFields', topic)),
+  };
 }
 
 function storeIn(linkFolder: string): EngineParts['store'] {

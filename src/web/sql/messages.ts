@@ -1,5 +1,6 @@
 import type { ChannelMessage } from '../../base/index.ts';
 import type { ClusterAddress } from '../../client/index.ts';
+import type { TimeFields } from '../../config/index.ts';
 import type { SchemaMethods } from '../../schemas/index.ts';
 import type { ScanSource } from '../scan/index.ts';
 import type { InvalidFile, StoredPartition } from '../store/index.ts';
@@ -110,6 +111,7 @@ export interface SqlEnd {
 export interface EngineQuestions extends SchemaMethods, StoreQuestions {
   /** Looks up the current location of a topic's records. */
   readonly source: (topic: string) => Promise<ScanSource>;
+  readonly timeFields: (topic: string) => Promise<TimeFields>;
 }
 
 export interface StoreQuestions {

@@ -1,18 +1,9 @@
-import { parseIsoTime } from '../../base/index.ts';
+import { type IsoTime, parseIsoTime } from '../../base/index.ts';
+import { type DatePart, MONTHS, NOTATIONS } from './time-notations.ts';
 import { fromLocal, parseOffset, UTC, type Zone } from './zone.ts';
 
-/** Elasticsearch also takes a year, a month or an hour alone, and times without colons. */
-const SHORTENED =
-  /^(\d{4})(?:-(\d\d)(?:-(\d\d)(?:[T ](\d\d)(?::?(\d\d)(?::?(\d\d)(?:[.,](\d{1,9}))?)?)?\s?(Z|[+-]\d\d(?::?\d\d)?)?)?)?)?$/;
-const WITH_SLASHES = /^(\d{4})\/(\d\d)\/(\d\d)(?: (\d\d):(\d\d):(\d\d))?$/;
-/** The Common Log Format of nginx and Apache. */
-const IN_ACCESS_LOG = /^(\d\d)\/([A-Z][a-z]{2})\/(\d{4}):(\d\d):(\d\d):(\d\d)(?:\.(\d{1,3}))?(?: ([+-]\d{4}))?$/;
-const MONTHS = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
-
 /** The parts of a date as they are written. */
-export type DateParts = Partial<
-  Record<'year' | 'month' | 'day' | 'hour' | 'minute' | 'second' | 'fraction' | 'offset', string | undefined>
->;
+export type DateParts = Partial<Record<DatePart, string | undefined>>;
 
 /**
  * Returns epoch milliseconds; undefined if the text does not match. `zone` applies to dates without one. `roundsUp`:
@@ -43,17 +34,41 @@ export function parseDate(text: string, zone: Zone = UTC, roundsUp = false): num
     const ms = time.ms + (!roundsUp || time.fractionDigits > 0 ? 0 : time.hasSeconds ? 999 : 59_999);
     return time.hasZone ? ms : fromLocal(ms, zone);
   }
-  const found = SHORTENED.exec(text) ?? WITH_SLASHES.exec(text);
-  if (found === null) return parseLogTime(text, zone);
-  const [, year, month, day, hour, minute, second, fraction, offset] = found;
-  return timeOf({ year, month, day, hour, minute, second, fraction, offset }, zone, roundsUp);
+  const parts = partsOf(text);
+  // A line of an access log means the beginning of its second.
+  return parts && timeOf(parts, zone, roundsUp && text[2] !== '/');
 }
 
-function parseLogTime(text: string, zone: Zone): number | undefined {
-  const [, day, name = '', year, hour, minute, second, fraction, offset] = IN_ACCESS_LOG.exec(text) ?? [];
-  const month = MONTHS.indexOf(name) + 1;
-  if (month === 0) return undefined;
-  return timeOf({ year, month: String(month), day, hour, minute, second, fraction, offset }, zone, false);
+function partsOf(text: string): DateParts | undefined {
+  for (const notation of NOTATIONS) {
+    const found = notation.pattern.exec(text);
+    if (found === null) continue;
+    const parts: DateParts = {};
+    for (const [at, name] of notation.parts.entries()) parts[name] = found[at + 1];
+    if (parts.month?.length === 3) parts.month = String(MONTHS.indexOf(parts.month) + 1);
+    return parts;
+  }
+  return undefined;
+}
+
+export interface WrittenTime extends Pick<IsoTime, 'ms' | 'nanos' | 'hasZone'> {
+  /** It has no time of day. */
+  readonly isDay: boolean;
+  /** It is a complete day or time of ISO 8601. */
+  readonly isIso: boolean;
+}
+
+/** A text in a record as a date with at least a day, in UTC unless it names its zone. Undefined if it is none. */
+export function writtenTime(text: string): WrittenTime | undefined {
+  const iso = parseIsoTime(text);
+  if (iso !== undefined) return { ms: iso.ms, nanos: iso.nanos, hasZone: iso.hasZone, isDay: false, isIso: true };
+  const parts = text.length < 10 ? undefined : partsOf(text);
+  const ms = parts?.day === undefined ? undefined : timeOf(parts, UTC, false);
+  if (ms === undefined) return undefined;
+  const { hour, fraction = '', offset } = parts!;
+  const isDay = hour === undefined;
+  const nanos = Number(fraction.padEnd(9, '0').slice(3));
+  return { ms, nanos, hasZone: offset !== undefined, isDay, isIso: isDay && text[4] === '-' };
 }
 
 /** The digits of a time that `parseDate` leaves out, in nanoseconds. */

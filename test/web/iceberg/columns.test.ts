@@ -444,3 +444,35 @@ test('times in any notation, and numbers in quotes beside numbers, get typed col
     ],
   );
 });
+
+test('days, times of access logs and of the Collector get columns for times', async () => {
+  const table = newTable();
+  const values = { day: '2026/03/02', seen: '28/Feb/2026:23:59:59 -0100', '@timestamp': '1799508490245.123456' };
+  await table.append(JSON.stringify(values), '{"seen":"2026-03-02"}');
+  assert.deepEqual(await table.query('select day, seen, "@timestamp", _error from chronik.orders order by _offset'), [
+    { day: '2026-03-02', seen: '2026-03-01 00:59:59+00', '@timestamp': '2027-01-09 15:28:10.245123+00', _error: null },
+    { day: null, seen: '2026-03-02 00:00:00+00', '@timestamp': null, _error: null },
+  ]);
+});
+
+test('a unit of time adds a column, and the columns of earlier records keep getting their values', async () => {
+  const table = newTable();
+  const encode = table.register('AVRO', avro({ sent: 'long' }));
+  await table.append('{"at":1,"text":"never"}');
+  table.settings = {
+    ...table.settings,
+    timeFields: [
+      ['at', 's'],
+      ['text', 's'],
+      ['sent', 'ms'],
+    ],
+  };
+  await table.append('{"at":86400,"text":"86400"}', await encode('{"sent":1000}'));
+  const query =
+    'select "at", at_timestamptz, text, sent, sent_timestamptz, _error from chronik.orders order by _offset';
+  assert.deepEqual((await table.query(query)).map(Object.values), [
+    [1, null, 'never', null, null, null],
+    [86_400, '1970-01-02 00:00:00+00', '86400', null, null, null],
+    [null, null, null, 1_000, '1970-01-01 00:00:01+00', null],
+  ]);
+});

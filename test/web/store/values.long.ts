@@ -10,8 +10,8 @@ before(async () => {
 });
 after(() => store[Symbol.asyncDispose]());
 
-async function topicOf(name: string, values: readonly unknown[]): Promise<void> {
-  await store.create(name);
+async function topicOf(name: string, values: readonly unknown[], timeFields = ''): Promise<void> {
+  await store.create(name, 1, { 'time.fields': timeFields });
   await store.send(
     name,
     values.map((value) => json(value)),
@@ -56,6 +56,69 @@ test('times in any notation are compared and sorted with all their digits', asyn
     last = answer.hits.hits[0].sort;
   }
   assert.deepEqual(paged, from(0, count).reverse());
+});
+
+test('days, times of access logs and the other notations of search are dates in SQL', async () => {
+  const notations = [
+    ['2026-02-27', '2026-02-27 00:00:00'],
+    ['28/Feb/2026:23:59:59.5 -0100', '2026-03-01 00:59:59.5'],
+    ['2026/03/02', '2026-03-02 00:00:00'],
+    ['2026/03/03 04:05:06', '2026-03-03 04:05:06'],
+    ['2026-03-04T05', '2026-03-04 05:00:00'],
+    ['2026-03-05T060708,25+01', '2026-03-05 05:07:08.25'],
+    ['2026-03-06T07:08:09Z', '2026-03-06 07:08:09'],
+    ['10/Mar/2026:01:02:03', '2026-03-10 01:02:03'],
+  ];
+  const days = ['2026-12-01', '2026/12/02'];
+  await topicOf(
+    'notations',
+    notations.map(([seen], at) => ({
+      seen,
+      day: days[0],
+      either: days[at % 2],
+      odd: at === 3 ? '2026-02-30' : days[0],
+    })),
+  );
+  for (const [at, [text, utc]] of notations.entries()) {
+    assert.deepEqual(await column(`select _offset from notations where seen = timestamp '${utc}'`), [String(at)], text);
+    assert.deepEqual(await found('notations', `seen < "${utc}"`), from(0, at), text);
+  }
+  const types = "select concat_ws(' ', typeof(min(day)), typeof(min(either)), typeof(min(odd))) from notations";
+  assert.deepEqual(await column(types), ['DATE DATE VARCHAR']);
+  assert.deepEqual(await column("select count(*) from notations where either > date '2026-12-01'"), ['4']);
+  assert.deepEqual(await column("select _offset from notations where seen like '%/Feb/%'"), ['1']);
+});
+
+test('numbers are times in SQL if time.fields names their unit, or the Collector has written them', async () => {
+  const at = (seconds: unknown, nanos: unknown, collected: string) => ({
+    '@timestamp': collected,
+    request: { start: seconds },
+    'sent.at': nanos,
+    plain: 1_799_508_490,
+  });
+  await topicOf(
+    'units',
+    [
+      at(1_799_508_490, '1799508490000000001', '1799508490245.123456'),
+      at(1_799_508_490.25, 1_000, '1799508490246.0'),
+      at('-1.5', null, '1799508490247.5'),
+      at('2027-01-09T15:28:11Z', 0, '1799508490248.000001'),
+    ],
+    'request.start:s, sent.at:ns',
+  );
+  const all = (value: string) => column(`select ${value} from units order by _offset`);
+  assert.deepEqual(await all('epoch_ms(request.start)'), ['1799508490000', '1799508490250', '-1500', '1799508491000']);
+  assert.deepEqual(await all('epoch_ns("sent.at")'), ['1799508490000000001', '1000', null, '0']);
+  assert.deepEqual(await all('epoch_ns("@timestamp") % 1000000000'), [
+    '245123456',
+    '246000000',
+    '247500000',
+    '248000001',
+  ]);
+  assert.deepEqual(await column('select typeof(max(plain)) from units'), ['BIGINT']);
+  await store.send('units', [json(at(1e18, 0, '1799508490249.0'))]);
+  await store.covers('units');
+  assert.deepEqual((await all('request.start')).at(-1), '1000000000000000000', 'no year is that large');
 });
 
 test('times without a zone are compared as they are written, in any zone of the query', async () => {

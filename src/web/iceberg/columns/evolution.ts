@@ -114,6 +114,7 @@ function holds(type: Primitive, other: Primitive): boolean {
   if (type === other || (type === 'binary' && other === 'string') || (type === 'double' && other === 'long'))
     return true;
   if (type === 'timestamptz' && other === 'timestamp') return true;
+  if ((type === 'timestamptz' || type === 'timestamp') && other === 'date') return true;
   const [scale, otherScale] = [scaleOf(type), other === 'long' ? 0 : scaleOf(other)];
   return scale !== undefined && otherScale !== undefined && scale >= otherScale;
 }

@@ -1,7 +1,7 @@
-import { parseIsoTime } from '../../../base/index.ts';
 import { Decimal, isObject, quotedNumber } from '../../../decoding/index.ts';
+import { EpochTime, writtenTime } from '../../values/index.ts';
 import { DECIMAL_DIGITS, decimal, type Primitive, scaleOf } from '../format/schema.ts';
-import { daysOf, microsOf } from './conversions.ts';
+import { microsOf } from './conversions.ts';
 
 /** The type that a schema or some values call for, without field ids. Undefined: nothing is known yet. */
 export type Shape =
@@ -52,9 +52,11 @@ function scalarShape(value: unknown): Primitive | Quoted {
   if (typeof value === 'string') {
     const number = quotedNumber(value);
     if (number !== undefined) return `"${scalarShape(number) as Primitive}"`;
-    if (microsOf(value) !== undefined) return parseIsoTime(value)!.hasZone ? 'timestamptz' : 'timestamp';
-    return daysOf(value) === undefined ? 'string' : 'date';
+    if (microsOf(value) === undefined) return 'string';
+    const { isDay, hasZone } = writtenTime(value)!;
+    return isDay ? 'date' : hasZone ? 'timestamptz' : 'timestamp';
   }
+  if (value instanceof EpochTime) return 'timestamptz';
   if (typeof value === 'bigint') {
     if (BigInt.asIntN(64, value) === value) return 'long';
     return String(value).length <= DECIMAL_DIGITS ? decimal(0) : 'string';
@@ -73,7 +75,7 @@ export function isNumeric(shape: Shape): boolean {
 }
 
 function isTime(shape: Shape): boolean {
-  return shape === 'timestamp' || shape === 'timestamptz';
+  return shape === 'date' || shape === 'timestamp' || shape === 'timestamptz';
 }
 
 /** Whether a number is the text of a double, only not the shortest one. */
@@ -103,7 +105,7 @@ export function common(a: Shape, b: Shape): Shape {
     const both = common(unquoted(a), unquoted(b));
     return isQuoted(a) && isQuoted(b) ? `"${both as Primitive}"` : both;
   }
-  if (isTime(a) && isTime(b)) return 'timestamptz';
+  if (isTime(a) && isTime(b)) return a === 'timestamptz' || b === 'timestamptz' ? 'timestamptz' : 'timestamp';
   if (typeof a === 'string' || typeof b === 'string') return commonNumber(a, b) ?? commonNumber(b, a) ?? 'string';
   if (a.kind === 'struct' && b.kind === 'struct') {
     for (const [name, shape] of b.fields) a.fields.set(name, common(a.fields.get(name), shape));

@@ -1,6 +1,7 @@
 import { isUtf8 } from 'node:buffer';
 import { Decimal, describe, integerOf, numberText, quotedNumber, toJson, unscaled } from '../../../decoding/index.ts';
 import type { Vector } from '../../duckdb/index.ts';
+import { EpochTime } from '../../values/index.ts';
 import { daysOf, microsOf, timeOfDay, withoutNanos } from '../columns/conversions.ts';
 import { isDouble, isNumeric } from '../columns/shape.ts';
 import { DECIMAL_DIGITS, type Primitive, scaleOf } from '../format/schema.ts';
@@ -171,6 +172,8 @@ class FixedBuilder implements ScalarBuilder {
   }
 
   fits(value: unknown): boolean {
+    // A column of numbers keeps getting them, but a time needs a column of its own.
+    if (value instanceof EpochTime && this.#layout !== TIMESTAMP) return false;
     return value === null || this.#layout.exact(value) !== undefined;
   }
 

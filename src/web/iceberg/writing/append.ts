@@ -1,7 +1,8 @@
-import type { PartitionTerm } from '../../../config/index.ts';
+import type { PartitionTerm, TimeFields } from '../../../config/index.ts';
 import { type Decoded, type Format, isObject } from '../../../decoding/index.ts';
 import type { KafkaRecord } from '../../../protocol/index.ts';
 import type { SchemaSource } from '../../../schemas/index.ts';
+import { withEpochTimes } from '../../values/index.ts';
 import { hasEarlierColumn, withEarlierColumnsMarked } from '../columns/earlier-columns.ts';
 import { evolved, FIELDS_MAX, sourceName } from '../columns/evolution.ts';
 import { DECODED_KEY, RECORD_TYPE, SCHEMA_ID, valueFields, WHOLE_VALUE } from '../columns/record-columns.ts';
@@ -26,6 +27,7 @@ interface Parts {
   readonly schemas: SchemaSource;
   readonly engine: ParquetEngine;
   readonly limits: AppendLimits;
+  readonly timeFields?: TimeFields | undefined;
 }
 
 type Fields = NonNullable<RowValue['fields']>;
@@ -86,8 +88,9 @@ export class Append {
       const decoding = this.#values.read(record);
       const decoded = decoding instanceof Promise ? await decoding : decoding;
       const value = this.#valueOf(decoded) ?? (await this.#declare(decoded));
-      let isLacking =
-        !hasInferred && !isClosed(decoded) && value.fields !== undefined && this.#rows.lacks(value.fields);
+      // No schema says which numbers are times.
+      const mayLack = !isClosed(decoded) || (this.#parts.timeFields?.length ?? 0) > 0;
+      let isLacking = !hasInferred && mayLack && value.fields !== undefined && this.#rows.lacks(value.fields);
       let key: Fields | undefined;
       if (mayHaveStructure(record)) {
         const reading = this.#keys.read(record);
@@ -138,7 +141,8 @@ export class Append {
     const isWhole = this.#values.isWhole(decoded);
     if (isWhole === undefined) return undefined;
     const origin = schemaId === null && type === undefined ? undefined : { [SCHEMA_ID]: schemaId, [RECORD_TYPE]: type };
-    return { fields: !isWhole && isObject(value) ? value : { [WHOLE_VALUE]: value }, origin };
+    if (isWhole || !isObject(value)) return { fields: { [WHOLE_VALUE]: value }, origin };
+    return { fields: withEpochTimes(value, this.#parts.timeFields ?? []), origin };
   }
 
   /** Adds the columns of the newest value's schema. */

@@ -217,7 +217,8 @@ export class TableWriter {
     const { topic } = this.#table;
     const { pointer, metadata } = this.#version!;
     const commit = new Commit(this.#version!, this.#folder);
-    const append = await Append.begin(commit, this.#terms(), { topic, schemas, engine, limits });
+    const timeFields = this.#table.settings?.timeFields;
+    const append = await Append.begin(commit, this.#terms(), { topic, schemas, engine, limits, timeFields });
     const known = offsetsOf(metadata);
     const offsets = Array.from({ length: Math.max(known.length, bounds.length) }, (_, at) => known[at] ?? 0);
     const gaps: Gap[] = [];

@@ -1,5 +1,7 @@
+import { isDeepStrictEqual } from 'node:util';
 import { LRUCache } from 'lru-cache';
 import { batchRecords, eachRecord, type KafkaClient, mayRead } from '../../../client/index.ts';
+import type { TimeFields } from '../../../config/index.ts';
 import type { Decoder } from '../../../decoding/index.ts';
 import { iterateBatches } from '../../../protocol/index.ts';
 import type { SchemaSource } from '../../../schemas/index.ts';
@@ -46,6 +48,7 @@ export class Catalog {
   readonly #findSource: (topic: string) => Promise<ScanSource>;
   readonly #decoder: Decoder;
   readonly #schemas: SchemaSource;
+  readonly #timeFieldsOf: (topic: string) => Promise<TimeFields>;
   readonly #tables = new LRUCache<string, TopicTable>({ max: TABLES_MAX });
   #topics: readonly Topic[] = [];
   #askedMs = Number.NEGATIVE_INFINITY;
@@ -55,7 +58,9 @@ export class Catalog {
     findSource: (topic: string) => Promise<ScanSource>,
     decoder: Decoder,
     schemas: SchemaSource,
+    timeFieldsOf: (topic: string) => Promise<TimeFields>,
   ) {
+    this.#timeFieldsOf = timeFieldsOf;
     this.#schemas = schemas;
     this.#kafka = kafka;
     this.#findSource = findSource;
@@ -113,10 +118,14 @@ export class Catalog {
   async table({ name, id, format }: Topic, isFresh: boolean, signal: AbortSignal): Promise<TopicTable> {
     const key = `${name} ${format}`;
     let table = this.#tables.get(key);
-    const schemas = await topicSchemas(this.#schemas, name, table?.schemas);
+    const [schemas, times] = await Promise.all([
+      topicSchemas(this.#schemas, name, table?.schemas),
+      this.#timeFieldsOf(name),
+    ]);
+    if (!isDeepStrictEqual(table?.timeFields, times)) table = undefined;
     // The types that a schema has given to an empty table must not bind its first records.
     if (table === undefined || table.topicId !== id || table.schemas !== schemas || table.isOnlyDeclared) {
-      table = new TopicTable(name, id, this.#decoder, await this.#ifReadable(name, schemas), format);
+      table = new TopicTable(name, id, this.#decoder, await this.#ifReadable(name, schemas), format, times);
       this.#tables.set(key, table);
     }
     if (!isFresh && performance.now() - table.sampledMs < SAMPLE_MS) return table;

@@ -1,7 +1,9 @@
 import { isUtf8 } from 'node:buffer';
+import type { TimeFields } from '../../../config/index.ts';
 import type { Decoded, Decoder } from '../../../decoding/index.ts';
 import type { KafkaRecord } from '../../../protocol/index.ts';
 import type { AvroType } from '../../../schemas/index.ts';
+import { withEpochTimes } from '../../values/index.ts';
 import type { TextType } from '../duck/types.ts';
 import { declaredType, fieldTypeOf } from '../types/declared.ts';
 import {
@@ -38,13 +40,14 @@ export const RECORD_COLUMNS = [
   '_topic',
 ] as const;
 
-/** The inferred types of a topic. They are only ever widened; a new schema needs a new table. */
+/** The inferred types of a topic. They are only ever widened; a new schema or unit of time needs a new table. */
 export class TopicTable {
   readonly topic: string;
   readonly topicId: string;
   readonly schemas: TopicSchemas;
   /** In which keys and values are decoded. */
   readonly format: 'connect' | undefined;
+  readonly timeFields: TimeFields;
   keyType: TextType = 'VARCHAR';
   valueType: TextType = 'VARCHAR';
   /** Values must be decoded for the engine, because some are not JSON or contain decimals. */
@@ -70,7 +73,15 @@ export class TopicTable {
   #hasJsonSchema = false;
   readonly #connectTypes = { key: new WeakSet<AvroType>(), value: new WeakSet<AvroType>() };
 
-  constructor(topic: string, topicId: string, decoder: Decoder, schemas: TopicSchemas, format?: 'connect') {
+  constructor(
+    topic: string,
+    topicId: string,
+    decoder: Decoder,
+    schemas: TopicSchemas,
+    format?: 'connect',
+    timeFields: TimeFields = [],
+  ) {
+    this.timeFields = timeFields;
     this.format = format;
     this.isDecoded = format !== undefined;
     this.topic = topic;
@@ -182,7 +193,8 @@ export class TopicTable {
     if (declared.kind === 'struct')
       for (const [name, type] of declared.fields) this.#change(name, (old) => commonType(old, type), wanted);
     if (isObject(value)) {
-      for (const [name, each] of Object.entries(value)) this.#change(name, (old) => fitValue(old, each), wanted);
+      for (const [name, each] of Object.entries(withEpochTimes(value, this.timeFields)))
+        this.#change(name, (old) => fitValue(old, each), wanted);
       if (this.value.kind !== 'null') this.#set('value', MIXED);
     } else {
       if (isEncoded(decoded) && value !== null) this.#set('hasEncodedScalars', true);

@@ -1,3 +1,4 @@
+import { UNIT_DIGITS } from '../../values/index.ts';
 import { COLUMNS_MAX, WIDEN_MACRO } from '../duck/functions.ts';
 import { type FieldPath, type FieldType, isNumeral, type StructType } from '../types/field-type.ts';
 
@@ -118,6 +119,9 @@ export class TypedValues {
   /** `text` is null for JSON's null, and a string without its quotes if the type `isUnquoted`. */
   #value(type: FieldType, text: string, at: Check): string {
     const macro = (name: string): string => `chronik_${name}(${text}, ${this.#checkArguments(at)})`;
+    // A macro would repeat the rewriting wherever it uses its argument.
+    const rewritten = (name: string, iso: string): string =>
+      `list_transform([${iso}], lambda chronik_iso: chronik_${name}(chronik_iso, ${this.#checkArguments(at)}))[1]`;
     switch (type.kind) {
       case 'text':
         return isNumeral(type) ? macro('string') : text;
@@ -129,9 +133,13 @@ export class TypedValues {
         return macro(type.isRounded === true || type.isLarge === true ? 'rounded' : 'double');
       case 'decimal':
         return `${macro('string')}::decimal(${Math.max(1, type.whole + type.scale)}, ${type.scale})`;
+      case 'date':
+        return type.isRewritten === true ? rewritten('date', `chronik_day_text(${text})`) : macro('date');
       case 'timestamp': {
-        const name = type.hasNanos ? (type.isFar ? 'cut_timestamp' : 'timestamp_ns') : 'timestamp';
-        return macro(type.isLocal ? `local_${name}` : name);
+        const precision = type.hasNanos ? (type.isFar ? 'cut_timestamp' : 'timestamp_ns') : 'timestamp';
+        const name = type.isLocal ? `local_${precision}` : precision;
+        if (type.unit !== undefined) return rewritten(name, `chronik_epoch_text(${text}, ${UNIT_DIGITS[type.unit]})`);
+        return type.isRewritten === true ? rewritten(name, `chronik_time_text(${text})`) : macro(name);
       }
       case 'struct':
         return this.#beginning('{', text, this.#struct(type, text, at), at);

@@ -217,7 +217,7 @@ export class ColumnChoice implements ViewColumns {
       warn('has values of several types, so they are compared as text; try_cast gives those of one type');
     else if (this.#uses.has(name, 'beside time') && type.kind === 'text')
       warn(
-        "is compared with a time as text, since not all of its values are times in ISO 8601; convert it with try_cast, or as in try_strptime(…, '%d/%b/%Y:%H:%M:%S %z')",
+        "is compared with a time as text, since not all of its values are dates in a known notation; convert it with try_cast, or as in try_strptime(…, '%d.%m.%Y %H:%M')",
       );
     if (this.#uses.has(name, 'computed') && type.kind === 'json')
       warn('is JSON, whose values are compared as text; a cast gives them a type');
@@ -234,6 +234,7 @@ function addSynonyms(fields: Map<string, FieldType>, synonyms: Synonyms = new Ma
 
 /** Whether the engine's JSON output for this type could differ from the original text. */
 function changesInJson(type: FieldType): boolean {
+  if (type.kind === 'date') return type.isRewritten === true;
   return (type.kind === 'timestamp' || type.kind === 'double' || isNested(type)) && !hasDecimals(type);
 }
 

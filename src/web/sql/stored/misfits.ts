@@ -34,7 +34,7 @@ const KINDS: Readonly<Partial<Record<FieldType['kind'], readonly [readonly strin
   ],
   decimal: [[], ['integer', 'double', 'digits', 'string']],
   date: [[], ['string']],
-  timestamp: [[], ['string']],
+  timestamp: [[], ['integer', 'double', 'digits', 'string']],
   text: [['string', 'bytes'], []],
   struct: [['object'], []],
   map: [['object'], []],
@@ -98,7 +98,7 @@ export function chunkOf(root: Shape<Chunk>, { path, kind, type }: Suspect): Chun
   const { whole = 0, scale = 0 } = chunk;
   if (type?.kind === 'decimal' && kind !== 'string' && whole <= type.whole && scale <= type.scale) return undefined;
   const { micros, nanos } = shape!.columns;
-  if (type?.kind !== 'timestamp' || micros === undefined) return chunk;
+  if (type?.kind !== 'timestamp' || kind !== 'string' || micros === undefined) return chunk;
   return (nanos === undefined || type.hasNanos) && !(type.isLocal && shape!.hasZones) ? undefined : chunk;
 }
 

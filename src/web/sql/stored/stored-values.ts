@@ -108,8 +108,11 @@ export class StoredValues {
       }
       case 'date':
         return { string: (text) => this.#typed.ofText(type, text, checkOf(at)) };
-      case 'timestamp':
-        return { string: () => this.#timestamp(type, at) };
+      case 'timestamp': {
+        const number = (column: string): string => this.#typed.ofText(type, `${column}::varchar`, checkOf(at));
+        const numbers = type.unit === undefined ? {} : { integer: number, double: number, digits: number };
+        return { string: () => this.#timestamp(type, at), ...numbers };
+      }
       default:
         return {};
     }

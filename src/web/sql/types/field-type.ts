@@ -1,3 +1,5 @@
+import type { TimeUnit } from '../../../config/index.ts';
+
 /** The type of a field in record values. Types are immutable: a value that does not fit yields a new, wider type. */
 export type FieldType =
   /** No value was seen yet. */
@@ -12,9 +14,9 @@ export type FieldType =
   | { readonly kind: 'double'; readonly isRounded?: boolean; readonly isLarge?: boolean }
   /** Digits before and after the point. */
   | { readonly kind: 'decimal'; readonly whole: number; readonly scale: number }
-  | { readonly kind: 'date' }
-  /** `isFar`: some values are outside the range of nanosecond timestamps. `isLocal`: none names its zone. */
-  | { readonly kind: 'timestamp'; readonly hasNanos: boolean; readonly isFar: boolean; readonly isLocal: boolean }
+  /** `isRewritten`: some values are in another notation than ISO 8601, which takes longer to read. */
+  | { readonly kind: 'date'; readonly isRewritten?: boolean }
+  | TimestampType
   /**
    * Holds any value: strings unchanged, everything else as JSON text. But `isNumeral` holds only strings: those that
    * were seen are numbers in quotes, so a number among them makes the field numeric.
@@ -24,6 +26,19 @@ export type FieldType =
   | { readonly kind: 'json' }
   | StructType
   | { readonly kind: 'list' | 'map'; readonly item: FieldType };
+
+export interface TimestampType {
+  readonly kind: 'timestamp';
+  readonly hasNanos: boolean;
+  /** Some values are outside the range of nanosecond timestamps. */
+  readonly isFar: boolean;
+  /** No value names its zone. */
+  readonly isLocal: boolean;
+  /** Some values are days, numbers, or in another notation than ISO 8601. */
+  readonly isRewritten?: boolean | undefined;
+  /** Numbers are times in this unit. */
+  readonly unit?: TimeUnit | undefined;
+}
 
 export interface StructType {
   readonly kind: 'struct';
@@ -36,7 +51,7 @@ export const INTEGER: FieldType = { kind: 'integer', bits: 53 };
 export const DOUBLE: FieldType = { kind: 'double' };
 export const ROUNDED: FieldType = { kind: 'double', isRounded: true };
 export const DATE: FieldType = { kind: 'date' };
-export const TIMESTAMP: FieldType = { kind: 'timestamp', hasNanos: false, isFar: false, isLocal: false };
+export const TIMESTAMP: TimestampType = { kind: 'timestamp', hasNanos: false, isFar: false, isLocal: false };
 export const LOCAL_TIMESTAMP: FieldType = { ...TIMESTAMP, isLocal: true };
 export const NUMERAL: FieldType = { kind: 'text', isNumeral: true };
 export const TEXT: FieldType = { kind: 'text' };
@@ -70,10 +85,31 @@ function commonScalar(a: FieldType, b: FieldType): FieldType {
   if (isNumber(a) && isNumber(b)) return commonNumber(a, b);
   if (isNumeral(a) && isNumber(b)) return b;
   if (isNumber(a) && isNumeral(b)) return a;
-  if (a.kind === 'timestamp' && b.kind === 'timestamp')
-    return { ...a, hasNanos: a.hasNanos || b.hasNanos, isFar: a.isFar || b.isFar, isLocal: a.isLocal && b.isLocal };
+  if (a.kind === 'date' && b.kind === 'date') return b.isRewritten === true ? b : a;
+  const [first, second] = [asTimestamp(a, b), asTimestamp(b, a)];
+  if (first !== undefined && second !== undefined) return commonTimestamp(first, second);
   if (isString(a) && isString(b)) return a.kind === b.kind && isNumeral(a) === isNumeral(b) ? a : TEXT;
   return a.kind === b.kind && a.kind !== 'text' ? a : MIXED;
+}
+
+/** A day is its midnight beside a time, and a number is a time beside one that has a unit. */
+function asTimestamp(type: FieldType, other: FieldType): TimestampType | undefined {
+  if (type.kind === 'timestamp') return type;
+  if (type.kind === 'date') return { ...TIMESTAMP, isLocal: true, isRewritten: true };
+  return other.kind === 'timestamp' && other.unit !== undefined && (isNumber(type) || isNumeral(type))
+    ? other
+    : undefined;
+}
+
+function commonTimestamp(a: TimestampType, b: TimestampType): TimestampType {
+  return {
+    ...a,
+    hasNanos: a.hasNanos || b.hasNanos,
+    isFar: a.isFar || b.isFar,
+    isLocal: a.isLocal && b.isLocal,
+    isRewritten: a.isRewritten ?? b.isRewritten,
+    unit: a.unit ?? b.unit,
+  };
 }
 
 type NumberType = FieldType & { readonly kind: 'integer' | 'double' | 'decimal' };

@@ -1,8 +1,9 @@
-import { parseIsoDate, parseIsoTime } from '../../../base/index.ts';
 import { Decimal, quotedNumber } from '../../../decoding/index.ts';
+import { EpochTime, epochTime, type WrittenTime, writtenTime } from '../../values/index.ts';
 import {
   BOOLEAN,
   commonType,
+  DATE,
   DEPTH_MAX,
   DOUBLE,
   decimalType,
@@ -16,6 +17,7 @@ import {
   NUMERAL,
   objectType,
   TEXT,
+  type TimestampType,
 } from './field-type.ts';
 
 const INT64_MAX = 2n ** 63n - 1n;
@@ -64,6 +66,12 @@ export function fitValue(type: FieldType, value: unknown, depth = 1): FieldType 
  */
 function scalarType(value: unknown, known: FieldType): FieldType {
   if (typeof value === 'boolean') return BOOLEAN;
+  const unit = value instanceof EpochTime ? value.unit : known.kind === 'timestamp' ? known.unit : undefined;
+  if (unit !== undefined) {
+    const time = epochTime(value, unit);
+    if (time !== undefined) return { ...timestampType({ ...time, hasZone: true }), isRewritten: true, unit };
+    if (typeof value !== 'string' || quotedNumber(value) !== undefined) return MIXED;
+  }
   if (typeof value === 'string') return stringType(value, known);
   if (!isNumeric(value)) return typeof value === 'number' ? DOUBLE : TEXT;
   if (known.kind !== 'decimal') {
@@ -88,11 +96,15 @@ function stringType(text: string, known: FieldType): FieldType {
   if (known.kind === 'double' && /^(NaN|-?Infinity)$/.test(text)) return DOUBLE;
   // The engine reads only years of four digits.
   if (!/^\d/.test(text)) return TEXT;
-  if (known.kind === 'date' && parseIsoDate(text) !== undefined) return known;
-  const time = parseIsoTime(text);
+  const time = writtenTime(text);
   if (time === undefined) return TEXT;
-  const isFar = time.ms < NANOS_FROM_MS || time.ms >= NANOS_TO_MS;
-  return { kind: 'timestamp', hasNanos: time.nanos % 1_000 > 0, isFar, isLocal: !time.hasZone };
+  if (time.isDay && known.kind !== 'timestamp') return time.isIso ? DATE : { kind: 'date', isRewritten: true };
+  return time.isIso && !time.isDay ? timestampType(time) : { ...timestampType(time), isRewritten: true };
+}
+
+function timestampType({ ms, nanos, hasZone }: Pick<WrittenTime, 'ms' | 'nanos' | 'hasZone'>): TimestampType {
+  const isFar = ms < NANOS_FROM_MS || ms >= NANOS_TO_MS;
+  return { kind: 'timestamp', hasNanos: nanos % 1_000 > 0, isFar, isLocal: !hasZone };
 }
 
 export interface Digits {
