@@ -1,7 +1,8 @@
 import type { AvroType } from './avro/types.ts';
 import { InvalidSchemaError } from './errors.ts';
+import { jsonOutline, type Outline, type OutlineLimits, outlineOf } from './outline.ts';
 import type { ProtobufTypes } from './protobuf/message-types.ts';
-import type { SchemaType } from './source.ts';
+import type { SchemaType, StoredSchema } from './source.ts';
 import type { NamedText, ParsedSchema } from './types.ts';
 
 export { fitsDefault as fitsAvroDefault } from './avro/defaults.ts';
@@ -14,6 +15,7 @@ export {
 } from './avro/types.ts';
 export { InvalidSchemaError, RegistryError } from './errors.ts';
 export { compilePattern } from './json/pattern.ts';
+export { type Outline, type OutlineLimits, outlineOf } from './outline.ts';
 export type { MessageField, MessageType, ProtobufTypes } from './protobuf/message-types.ts';
 export {
   isKeySubject,
@@ -69,4 +71,20 @@ export async function avroType(text: string, references: readonly NamedText[]): 
 /** The messages of a Protobuf schema, for decoding and encoding. Throws InvalidSchemaError. */
 export async function protobufTypes(text: string, references: readonly NamedText[]): Promise<ProtobufTypes> {
   return new (await import('./protobuf/message-types.ts')).ProtobufTypes(text, references);
+}
+
+/** What a schema says about its values. `name` selects a Protobuf message other than the first. Throws InvalidSchemaError. */
+export async function schemaOutline(
+  { type, schema, references }: StoredSchema,
+  name: string | undefined,
+  limits: OutlineLimits,
+): Promise<Outline> {
+  if (type === 'AVRO') return outlineOf(await avroType(schema, references), limits);
+  if (type === 'JSON') {
+    const { root, documents } = (await import('./json/document.ts')).readDocuments(schema, references);
+    return jsonOutline(root, documents, limits);
+  }
+  const types = await protobufTypes(schema, references);
+  const message = name === undefined ? types.at([0]) : types.find(name);
+  return message === undefined ? { kind: 'unknown' } : outlineOf(message, limits);
 }
