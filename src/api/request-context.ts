@@ -6,10 +6,6 @@ import type { Login } from './login.ts';
 export interface Principal {
   readonly type: string;
   readonly name: string;
-  /**
-   * The certificate's name as release 0.2 spelled it, if that differs. ACLs, quotas and super.users for it apply too.
-   */
-  readonly formerName?: string;
   /** The client authenticated with a delegation token or a console session, and so cannot create delegation tokens. */
   readonly hasToken?: boolean;
   /** The groups of a console user at the single sign-on provider. ACLs and super.users for `Group:name` apply too. */

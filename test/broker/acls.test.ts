@@ -89,3 +89,30 @@ test('ACLs are part of the metadata: created once, listed, in effect at once, an
   assert.equal(mayWrite(), false);
   assert.equal((await broker.ask(describeAclsApi, describeAclsHandler, 3, everything)).resources[0]!.acls.length, 1);
 });
+
+test('a stored Deny in the spelling of release 0.2 holds for its certificate, until it is deleted', async () => {
+  const broker = await AdminServices.start();
+  const acls = new ClusterAcls(broker.services, { superUsers: new Set(['User:root']), allowIfNoAcl: false });
+  const rule = {
+    resourceType: AclResource.Topic,
+    patternType: 3,
+    resourceName: 't',
+    host: '*',
+    operation: AclOperation.Read,
+  } as const;
+  await acls.create([
+    { ...rule, principal: 'User:*', permission: 3 },
+    { ...rule, principal: String.raw`User:CN=Acme\\\, Inc.`, permission: 2 },
+  ]);
+  const name = String.raw`CN=Acme\, Inc.`;
+  const mayRead = () =>
+    acls.authorizer.allows(
+      { principal: { type: 'User', name }, host: '::1' },
+      AclOperation.Read,
+      AclResource.Topic,
+      't',
+    );
+  assert.equal(mayRead(), false);
+  await acls.delete([{ ...rule, principal: `User:${name}`, permission: 2 }]);
+  assert.equal(mayRead(), true);
+});

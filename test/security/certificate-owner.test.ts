@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
 import { before, test } from 'node:test';
 import { AclOperation, AclResource } from '../../src/api/index.ts';
-import { ConfigError } from '../../src/config/index.ts';
-import { AclAuthorizer, AclPermission, AclSet, certificateOwner, PatternType } from '../../src/security/index.ts';
+import { ConfigError, ServerConfig } from '../../src/config/index.ts';
+import { AclPermission, aclPolicy, certificateOwner, PatternType, withRespelled } from '../../src/security/index.ts';
 import { createAuthority } from '../../src/security/setup/certificates.ts';
 
 // compat/protocol/access.ts compares names and rules with Apache Kafka. These tests are about what Kafka has no answer to.
@@ -12,37 +12,56 @@ let certificate: X509Certificate;
 before(async () => {
   certificate = new X509Certificate((await createAuthority('Acme, Inc.')).certificate);
 });
-const [NAME, FORMER_NAME] = [String.raw`CN=Acme\, Inc.`, String.raw`CN=Acme\\\, Inc.`];
 
-test('ACLs and super users hold in the spelling of Kafka and in that of release 0.2', () => {
-  const principal = certificateOwner('DEFAULT')(certificate);
-  assert.ok(typeof principal !== 'string');
-  assert.equal(principal.name, NAME);
-  const mayRead = (superUser: string, ...rules: readonly (readonly [string, AclPermission])[]): boolean => {
-    const acls = new AclSet();
-    const topic = { resourceType: AclResource.Topic, patternType: PatternType.Literal, resourceName: 't', host: '*' };
-    for (const [user, permission] of rules)
-      acls.add({ ...topic, principal: `User:${user}`, operation: AclOperation.Read, permission });
-    const authorizer = new AclAuthorizer(acls, () => ({
-      superUsers: new Set([`User:${superUser}`]),
-      allowIfNoAcl: false,
-    }));
-    return authorizer.allows({ principal, host: '127.0.0.1' }, AclOperation.Read, AclResource.Topic, 't');
-  };
-  assert.equal(mayRead('root'), false);
-  for (const name of [NAME, FORMER_NAME]) {
-    assert.equal(mayRead(name), true);
-    assert.equal(mayRead('root', [name, AclPermission.Allow]), true);
-    assert.equal(mayRead('root', ['*', AclPermission.Allow], [name, AclPermission.Deny]), false);
+/** Subjects of certificates that OpenSSL has made, as release 0.2 spelled them and as Kafka does. */
+const SPELLINGS = [
+  ['CN=shop,O=Acme\\\\\\, Inc.', 'CN=shop,O=Acme\\, Inc.'],
+  ['emailAddress=bob@example.com,CN=bob', '1.2.840.113549.1.9.1=#160f626f62406578616d706c652e636f6d,CN=bob'],
+  ['street=Main St,CN=a \\+ OU=b', 'STREET=Main St,CN=a+OU=b'],
+  [
+    'SN=Lee,GN=Ann,title=Größe,serialNumber=42',
+    '2.5.4.4=#0c034c6565,2.5.4.42=#0c03416e6e,2.5.4.12=#0c074772c3b6c39f65,2.5.4.5=#13023432',
+  ],
+  ['CN=a=b#c\\\\\\;\\\\\\"d\\\\\\"\\\\\\<\\\\\\\\\\\\\\>', 'CN=a\\=b\\#c\\;\\"d\\"\\<\\\\\\>'],
+  ['CN=\\\\ #x\\\\ ', 'CN=\\ \\#x\\ '],
+  ['O=x,CN=plain', 'O=x,CN=plain'],
+  [
+    'jurisdictionL=l,jurisdictionST=s,jurisdictionC=DE,unstructuredName=u,organizationIdentifier=o,pseudonym=p,dnQualifier=d,generationQualifier=g,initials=i,name=n,postalCode=1,businessCategory=b,description=a',
+    '1.3.6.1.4.1.311.60.2.1.1=#0c016c,1.3.6.1.4.1.311.60.2.1.2=#0c0173,1.3.6.1.4.1.311.60.2.1.3=#13024445,1.2.840.113549.1.9.2=#0c0175,2.5.4.97=#0c016f,2.5.4.65=#0c0170,2.5.4.46=#130164,2.5.4.44=#0c0167,2.5.4.43=#0c0169,2.5.4.41=#0c016e,2.5.4.17=#0c0131,2.5.4.15=#0c0162,2.5.4.13=#0c0161',
+  ],
+] as const;
+
+const spellingsOf = (name: string, permission: AclPermission): string[] => {
+  const topic = { resourceType: AclResource.Topic, patternType: PatternType.Literal, resourceName: 't', host: '*' };
+  const acls = withRespelled({ ...topic, principal: `User:${name}`, operation: AclOperation.Read, permission });
+  return acls.map(({ principal }) => principal.slice('User:'.length));
+};
+
+test('an ACL in the spelling of release 0.2 gets a copy in that of Kafka, and no other does', () => {
+  for (const permission of [AclPermission.Allow, AclPermission.Deny]) {
+    for (const [earlier, current] of SPELLINGS) {
+      assert.ok(spellingsOf(earlier, permission).includes(current), earlier);
+      assert.deepEqual(spellingsOf(current, permission), [current]);
+    }
+    // What a mapping rule has left of a subject.
+    assert.equal(spellingsOf(String.raw`acme\\\, inc.`, permission)[1], String.raw`acme\, inc.`);
+    for (const name of ['*', 'ada', 'ada+shop@example.com', String.raw`CORP\ada`])
+      assert.deepEqual(spellingsOf(name, permission), [name]);
   }
+  assert.deepEqual(spellingsOf('a#b', AclPermission.Allow), ['a#b']);
+  assert.deepEqual(spellingsOf('a#b', AclPermission.Deny), ['a#b', String.raw`a\#b`]);
 });
 
-test('a rule for the spelling of release 0.2 still admits its certificates, and no others', () => {
-  assert.deepEqual(certificateOwner(String.raw`RULE:^CN=(\w+)\\\\\\, Inc.$/$1/`)(certificate), {
-    type: 'User',
-    name: 'Acme',
-  });
+test('a certificate has one name, and settings for the spelling of release 0.2 are refused', () => {
+  assert.deepEqual(certificateOwner('DEFAULT')(certificate), { type: 'User', name: String.raw`CN=Acme\, Inc.` });
   assert.match(String(certificateOwner('RULE:^OU=(.*)$/$1/')(certificate)), /^no rule .* matches its certificate/);
+  for (const pattern of [String.raw`^CN=(\w+)\\\\\\, Inc.$`, '^emailAddress=([^,]*),.*$'])
+    assert.throws(() => certificateOwner(`RULE:${pattern}/$1/,DEFAULT`), /release 0\.2/);
+  const settings = new Map([
+    ['authorizer.class.name', 'org.apache.kafka.metadata.authorizer.StandardAuthorizer'],
+    ['super.users', `User:${SPELLINGS[0][0]}`],
+  ]);
+  assert.throws(() => aclPolicy(new ServerConfig(settings)), /write User:CN=shop,O=Acme\\, Inc\./);
 });
 
 test('a pattern that cannot be used is named with the reason', () => {

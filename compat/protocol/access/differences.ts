@@ -12,7 +12,6 @@ export const differences: readonly Difference[] = [
     row: 'A PKCS#12 trust store',
   },
   { outcomes: /^rules: .*: older types of strings: User:/, row: 'A name with characters beyond ASCII' },
-  { outcomes: /^rules: RULE:\^emailAddress=.*: mail address: User:anna@/, row: 'A mapping rule, ACL or super user' },
   { outcomes: /^mechanisms: PLAIN.*: a user of SCRAM with PLAIN: User:max$/, row: 'A user of the cluster' },
   {
     outcomes: /^JAAS file: a setting without the mechanism: (ida: refused|eve: User:eve)$/,

@@ -40,7 +40,6 @@ const RULES = [
   'RULE:CN=(.*?),.*/$1/,RULE:CN=(.*?)/$1/',
   String.raw`RULE:^1\.2\.840\.113549\.1\.9\.1=#\p{XDigit}+,CN=([\w\-\.]+),.*$/$1/`,
   String.raw`RULE:^CN=((?:[^,\\]|\\.)*),O=((?:[^,\\]|\\.)*).*$/$1 of $2/`,
-  'RULE:^emailAddress=([^,]*),.*$/$1/',
 ];
 
 /** Names in certificates, and mapping rules. */

@@ -167,12 +167,10 @@ export class ClientQuotas implements Quotas {
   }
 
   /** The quota that applies to the client; undefined without one. */
-  #quotaOf({ principal: { name, formerName }, clientId }: RequestContext, key: QuotaKey): Quota | undefined {
+  #quotaOf({ principal: { name }, clientId }: RequestContext, key: QuotaKey): Quota | undefined {
     if (this.#quotas.size === 0) return undefined;
-    const rateOf = (entity: QuotaEntity): number | undefined => this.#quotas.get(entityName(entity))?.get(key);
     for (const { entity, counter } of entitiesOf(name, clientId)) {
-      const hasFormer = formerName !== undefined && entity.user === name;
-      const rate = rateOf(entity) ?? (hasFormer ? rateOf({ ...entity, user: formerName }) : undefined);
+      const rate = this.#quotas.get(entityName(entity))?.get(key);
       if (rate !== undefined) return { counter: `${key}\0${counter}`, key, rate };
     }
     return undefined;

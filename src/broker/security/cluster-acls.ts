@@ -13,6 +13,7 @@ import {
   patternName,
   principalName,
   readAcls,
+  withRespelled,
 } from '../../security/index.ts';
 import type { Authorizer } from '../requests/authorizer.ts';
 
@@ -80,8 +81,13 @@ export class ClusterAcls {
     return this.#change(acls, '');
   }
 
+  /** An ACL in the spelling of release 0.2 is deleted with its copy. */
   delete(acls: readonly AclRule[]): Promise<void> {
-    return this.#change(acls, null);
+    const stored = [...Map.groupBy(acls, patternName)].flatMap(([pattern, ofPattern]) => {
+      const entries = new Set(ofPattern.map(entryName));
+      return this.#stored(pattern).filter((acl) => withRespelled(acl).some((each) => entries.has(entryName(each))));
+    });
+    return this.#change([...acls, ...stored], null);
   }
 
   /** Resolves when this node knows the ACLs that exist now. */
@@ -115,9 +121,19 @@ export class ClusterAcls {
     this.#decisions.changed();
   }
 
+  #stored(pattern: string): AclRule[] {
+    return readAcls(pattern, this.#store.texts(pattern).keys());
+  }
+
   #readPattern(name: string): void {
     for (const acl of this.#patterns.get(name) ?? []) this.#set.delete(acl);
-    const acls = readAcls(name, this.#store.texts(name).keys());
+    const acls = [
+      ...new Map(
+        this.#stored(name)
+          .flatMap(withRespelled)
+          .map((acl) => [entryName(acl), acl]),
+      ).values(),
+    ];
     for (const acl of acls) this.#set.add(acl);
     if (acls.length === 0) this.#patterns.delete(name);
     else this.#patterns.set(name, acls);

@@ -1,5 +1,5 @@
 import type { AclOperation, AclResource, Principal } from '../../api/index.ts';
-import { principalNames } from './acl.ts';
+import { principalName } from './acl.ts';
 import type { AclPolicy } from './acl-policy.ts';
 import type { AclSet } from './acl-set.ts';
 
@@ -61,10 +61,10 @@ export class AclAuthorizer {
 
   #decide(client: AclClient, operation: AclOperation, resource: AclResource, name: string | null): boolean {
     const { superUsers, allowIfNoAcl } = this.#policy();
-    const names = principalNames(client.principal);
+    const principal = principalName(client.principal);
     const groups = client.principal.groups?.map((group) => `Group:${group}`) ?? [];
-    if ([...names, ...groups].some((each) => superUsers.has(each))) return true;
-    const question = { principal: names[0]!, formerPrincipal: names[1], groups, host: client.host, operation };
+    if ([principal, ...groups].some((each) => superUsers.has(each))) return true;
+    const question = { principal, groups, host: client.host, operation };
     const verdict = this.#acls.decide(question, resource, name ?? SOME_NAME);
     const isAllowed = verdict === 'allowed' || (verdict === 'none' && allowIfNoAcl);
     return isAllowed || (name === null && this.#acls.allowsAny(question, resource));

@@ -1,4 +1,5 @@
-import type { LiveConfig } from '../../config/index.ts';
+import { ConfigError, type LiveConfig } from '../../config/index.ts';
+import { respelled } from './earlier-spelling.ts';
 
 /** Settings of Kafka's StandardAuthorizer. */
 export interface AclPolicy {
@@ -8,11 +9,19 @@ export interface AclPolicy {
   readonly allowIfNoAcl: boolean;
 }
 
-/** Undefined without an authorizer: then everyone may do everything. */
+/** Undefined without an authorizer: then everyone may do everything. Throws ConfigError. */
 export function aclPolicy(config: LiveConfig): AclPolicy | undefined {
   if (config.string('authorizer.class.name') === '') return undefined;
+  const superUsers = superUsersOf(config.string('super.users'));
+  for (const user of superUsers) {
+    const [current] = respelled(user);
+    if (current !== undefined && !superUsers.has(current))
+      throw new ConfigError(
+        `super.users has ${user}, as release 0.2 spelled a certificate's subject: write ${current}.`,
+      );
+  }
   return {
-    superUsers: superUsersOf(config.string('super.users')),
+    superUsers,
     allowIfNoAcl: config.boolean('allow.everyone.if.no.acl.found'),
   };
 }

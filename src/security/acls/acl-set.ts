@@ -18,8 +18,6 @@ export type Verdict = 'allowed' | 'denied' | 'none';
 
 interface AccessRequest {
   readonly principal: string;
-  /** Another name of the same user. */
-  readonly formerPrincipal?: string | undefined;
   /** The user's groups, as in `Group:billing`. */
   readonly groups?: readonly string[] | undefined;
   readonly host: string;
@@ -150,8 +148,8 @@ function count(counts: Map<number, number>, key: number, change: number): void {
   else counts.set(key, next);
 }
 
-function isAbout(rule: Entry, { principal, formerPrincipal, groups, host, address }: ParsedRequest): boolean {
-  const isNamed = rule.principal === principal || rule.principal === EVERYONE || rule.principal === formerPrincipal;
+function isAbout(rule: Entry, { principal, groups, host, address }: ParsedRequest): boolean {
+  const isNamed = rule.principal === principal || rule.principal === EVERYONE;
   if (!isNamed && !isAboutGroups(rule, groups)) return false;
   if (rule.host === WILDCARD || rule.host === host) return true;
   return address !== undefined && rule.network !== undefined && isInNetwork(address, rule.network);

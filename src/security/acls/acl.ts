@@ -106,12 +106,6 @@ export function principalName({ type, name }: Principal): string {
   return `${type}:${name}`;
 }
 
-/** All names under which ACLs can refer to the principal, its current name first. */
-export function principalNames(principal: Principal): readonly string[] {
-  const { type, formerName } = principal;
-  return [principalName(principal), ...(formerName === undefined ? [] : [`${type}:${formerName}`])];
-}
-
 /** Whether the host of an ACL is valid: the wildcard, an IP address or a network. */
 export function isAclHost(host: string): boolean {
   return host === WILDCARD || readIpNetwork(host) !== undefined;

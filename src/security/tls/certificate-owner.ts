@@ -1,6 +1,6 @@
 import type { X509Certificate } from 'node:crypto';
 import type { Principal } from '../../api/index.ts';
-import { distinguishedName, formerDistinguishedName } from './distinguished-name.ts';
+import { distinguishedName } from './distinguished-name.ts';
 import { readMappingRules } from './mapping-rules.ts';
 
 /**
@@ -8,15 +8,11 @@ import { readMappingRules } from './mapping-rules.ts';
  * message if no rule matches. Throws ConfigError.
  */
 export function certificateOwner(rules: string): (certificate: X509Certificate) => Principal | string {
-  const { userOf, formerUserOf } = readMappingRules(rules);
+  const userOf = readMappingRules(rules);
   return (certificate) => {
-    const [subject, formerSubject] = [distinguishedName(certificate), formerDistinguishedName(certificate)];
-    const formerName = formerUserOf(formerSubject);
-    // Rules written for the spelling of release 0.2 still match.
-    const name = userOf(subject) ?? (formerSubject === subject ? undefined : formerName);
+    const subject = distinguishedName(certificate);
+    const name = userOf(subject);
     if (name === undefined) return `no rule of ssl.principal.mapping.rules matches its certificate, ${subject}`;
-    return formerName === undefined || formerName === name
-      ? { type: 'User', name }
-      : { type: 'User', name, formerName };
+    return { type: 'User', name };
   };
 }

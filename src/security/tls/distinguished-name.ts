@@ -35,24 +35,17 @@ function attributeText({ content }: DerElement): string {
   const [id, value] = [objectId(derAt(content, 0).content), derAt(content, 1)];
   const [keyword, text] = [KEYWORDS[id], textOf(value)];
   if (keyword === undefined || text === undefined) return `${keyword ?? id}=#${value.encoded.toString('hex')}`;
-  const escaped = text
+  return `${keyword}=${escapedValue(text)}`;
+}
+
+export function escapedValue(text: string): string {
+  return text
     .replaceAll(/[,=+<>#;"\\]/g, '\\$&')
     .replaceAll('\0', '\\00')
     .replaceAll(/^[ \r]+|[ \r]+$/g, (blanks) => blanks.replaceAll(/[ \r]/g, '\\$&'));
-  return `${keyword}=${escaped}`;
 }
 
 function textOf({ tag, content }: DerElement): string | undefined {
   if (tag === BMP_STRING) return new TextDecoder('utf-16be').decode(content);
   return BYTE_STRINGS.has(tag) ? content.toString(isUtf8(content) ? 'utf8' : 'latin1') : undefined;
-}
-
-/** The subject as release 0.2 wrote it: with OpenSSL's names of attributes, and special characters escaped twice. */
-export function formerDistinguishedName({ subject = '' }: X509Certificate): string {
-  return subject
-    .split('\n')
-    .filter((line) => line !== '')
-    .reverse()
-    .map((line) => line.replaceAll(/[,+"\\<>;]/g, '\\$&'))
-    .join(',');
 }

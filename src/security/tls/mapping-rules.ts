@@ -1,24 +1,17 @@
 import { type JavaPattern, translateJavaPattern } from '../../base/index.ts';
 import { ConfigError } from '../../config/index.ts';
+import { expectsEarlierSpelling } from '../acls/earlier-spelling.ts';
 
 /** Returns the user for a distinguished name, or undefined if the rule does not match. */
 type Rule = (name: string) => string | undefined;
 
-/** ssl.principal.mapping.rules: the first matching rule wins. */
-export interface MappingRules {
-  /** Applies the rules as Kafka's SslPrincipalMapper does. */
-  readonly userOf: Rule;
-  /** Applies the rules as release 0.2 did, with JavaScript's patterns and replacements. */
-  readonly formerUserOf: Rule;
-}
-
 /** `RULE:^CN=(.*?),OU=.*$/$1/L,DEFAULT`: a pattern, what replaces it, and optionally L or U for lower or upper case. */
 const RULE = /\s*(?:(DEFAULT)|RULE:((?:[^/\\]|\\.)*)\/((?:[^/\\]|\\.)*)\/([LU]?))?\s*(?:,|$)/y;
 
-/** Throws ConfigError. */
-export function readMappingRules(given: string): MappingRules {
+/** ssl.principal.mapping.rules, as Kafka's SslPrincipalMapper applies them: the first match wins. Throws ConfigError. */
+export function readMappingRules(given: string): Rule {
   const text = given.trim() || 'DEFAULT';
-  const [rules, formerRules]: [Rule[], Rule[]] = [[], []];
+  const rules: Rule[] = [];
   for (let position = 0; position < text.length; position = RULE.lastIndex) {
     RULE.lastIndex = position;
     const match = RULE.exec(text);
@@ -27,8 +20,13 @@ export function readMappingRules(given: string): MappingRules {
     if (match === null)
       throw refusal('it must be RULE:pattern/replacement/ with L or U, or DEFAULT, separated by commas');
     const [, isDefault, pattern, replacement = '', letters = ''] = match;
-    if (isDefault !== undefined) for (const list of [rules, formerRules]) list.push((name) => name);
+    if (isDefault !== undefined) rules.push((name) => name);
     if (pattern === undefined) continue;
+    // The next rule would give its certificates another name, for which no Deny is written.
+    if (expectsEarlierSpelling(pattern))
+      throw refusal(
+        "its pattern expects a subject as OpenSSL or release 0.2 spells it; write it for Java's spelling (docs/tls.md)",
+      );
     try {
       rules.push(withCase(javaRule(translateJavaPattern(pattern), replacement), letters));
     } catch (error) {
@@ -36,12 +34,7 @@ export function readMappingRules(given: string): MappingRules {
         throw refusal(`its pattern cannot be used: ${error.message.split(': ').at(-1)}`);
       throw error;
     }
-    formerRules.push(withCase(formerRule(pattern, replacement), letters));
   }
-  return { userOf: firstOf(rules), formerUserOf: firstOf(formerRules) };
-}
-
-function firstOf(rules: readonly Rule[]): Rule {
   return (name) => rules.reduce<string | undefined>((found, rule) => found ?? rule(name), undefined);
 }
 
@@ -79,14 +72,4 @@ function expanded(replacement: string, match: RegExpExecArray, { groupCount, nam
       return length === 0 ? text : group(Number(digits.slice(0, length))) + digits.slice(length);
     },
   );
-}
-
-function formerRule(source: string, replacement: string): Rule {
-  try {
-    const pattern = new RegExp(`^(?:${source})$`);
-    return (name) => (pattern.test(name) ? name.replace(pattern, replacement) : undefined);
-  } catch {
-    // Release 0.2 refused to start with this rule, so it never matched.
-    return () => undefined;
-  }
 }

@@ -1,6 +1,6 @@
 import type { ConnectionOptions, TLSSocket, TlsOptions } from 'node:tls';
 import { ConfigError, type LiveConfig } from '../../config/index.ts';
-import { principalNames } from '../acls/acl.ts';
+import { principalName } from '../acls/acl.ts';
 import { aclPolicy } from '../acls/acl-policy.ts';
 import { certificateOwner } from './certificate-owner.ts';
 import { protocolOf } from './port-protocol.ts';
@@ -58,9 +58,9 @@ export function nodeEncryption(config: LiveConfig, warn?: Warn): NodeEncryption 
       const owner = certificate === undefined ? 'it has no certificate' : ownerOf(certificate);
       if (typeof owner === 'string') return owner;
       // Clients may have certificates from the same CA. As in Kafka, nodes are super users.
-      const names = principalNames(owner);
-      if (policy === undefined || names.some((name) => policy.superUsers.has(name))) return undefined;
-      return `${names[0]} is not in super.users, as nodes have to be`;
+      const name = principalName(owner);
+      if (policy === undefined || policy.superUsers.has(name)) return undefined;
+      return `${name} is not in super.users, as nodes have to be`;
     },
   };
 }
