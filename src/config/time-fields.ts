@@ -1,5 +1,3 @@
-import { splitList } from './values.ts';
-
 const TIME_UNITS = ['s', 'ms', 'us', 'ns'] as const;
 export type TimeUnit = (typeof TIME_UNITS)[number];
 
@@ -9,8 +7,8 @@ export type TimeFields = readonly (readonly [path: string, unit: TimeUnit])[];
 /** Parses a value of `time.fields`; undefined if it is invalid. */
 export function parseTimeFields(text: string): TimeFields | undefined {
   const fields = new Map<string, TimeUnit>();
-  for (const entry of splitList(text)) {
-    const [, path = '', name] = /^(.+?)\s*:\s*(\w+)$/.exec(entry) ?? [];
+  for (const entry of text.trim() === '' ? [] : text.split(',')) {
+    const [, path = '', name] = /^(.+?)\s*:\s*(\w+)$/.exec(entry.trim()) ?? [];
     const unit = TIME_UNITS.find((each) => each === name);
     if (unit === undefined || fields.has(path)) return undefined;
     fields.set(path, unit);

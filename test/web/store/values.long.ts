@@ -319,7 +319,7 @@ test('a number finds its long key, whatever the bytes look like', async () => {
   assert.equal(await warningsOf('longs', asking('key:42')), '');
 });
 
-test('the times of access logs are times in searches, and other text beside a date gets a warning', async () => {
+test('the times of access logs are times in searches and SQL, and other text beside a date gets a warning', async () => {
   const seen = ['10/Mar/2026:11:00:00 +0100', '28/Feb/2026:23:30:00 -0100', '20/Feb/2026:11:00:00 +0000'];
   await topicOf(
     'access',
@@ -338,8 +338,9 @@ test('the times of access logs are times in searches, and other text beside a da
   assert.deepEqual([by.buckets[0].doc_count, by.buckets[1].doc_count, last.value], [1, 2, Date.UTC(2026, 2, 10, 10)]);
   assert.equal(await warningsOf('access', asking('seen > 2026-02-28')), '');
   assert.match(await warningsOf('access', asking('mixed > 2026-02-28')), /mixed .* "never"/);
-  for (const condition of ["seen > '2026-03-10T10:15:00Z'", "mixed between '2026-03-01' and '2026-04-01'"])
-    assert.match(String((await store.sql(`from access where ${condition}`)).warnings), /compared with a time as text/);
+  assert.deepEqual(await column("select _offset from access where seen > '2026-03-10T09:15:00Z'"), ['0']);
+  const { warnings } = await store.sql("from access where mixed between '2026-03-01' and '2026-04-01'");
+  assert.match(String(warnings), /compared with a time as text/);
   assert.deepEqual(
     await column("select _offset from access where strptime(seen, '%d/%b/%Y:%H:%M:%S %z') < '2026-03-01'"),
     ['2'],

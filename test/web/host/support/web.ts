@@ -10,6 +10,7 @@ const USUAL_ANSWERS = {
   closedTopics: () => [],
   emptiedGroups: () => [],
   analyzer: () => 'standard',
+  timeFields: () => [],
   unsearchableTopics: (topics: string[]) => topics,
 };
 
