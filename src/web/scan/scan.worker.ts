@@ -1,6 +1,6 @@
 // Worker thread of a Scanner: looks through one slice of a partition at a time.
 import { parentPort, workerData } from 'node:worker_threads';
-import { Channel, lowerThreadPriority } from '../../base/index.ts';
+import { Channel, HttpError, lowerThreadPriority } from '../../base/index.ts';
 import type { KafkaClient } from '../../client/index.ts';
 import { remoteSchemas, type SchemaMethods } from '../../schemas/index.ts';
 import { statusOf } from '../api/index.ts';
@@ -9,7 +9,7 @@ import { PartitionReader } from './reading/partition-reader.ts';
 import { readBlocking } from './reading/segment-file.ts';
 import { UserClients } from './user-clients.ts';
 import { CallWatch } from './work/call-watch.ts';
-import type { Failure, FromWorker, ScanTask, SliceOrder, SliceResult, ToWorker } from './work/messages.ts';
+import type { ScanMethods, ScanTask, SliceOrder, SliceResult } from './work/messages.ts';
 import { SliceScan } from './work/slice-scan.ts';
 import { WatchedMatcher } from './work/watched-matcher.ts';
 
@@ -26,12 +26,15 @@ interface TaskState {
 const tasks = new Map<number, TaskState>();
 const clients = new UserClients('chronik-scan');
 const watch = new CallWatch(workerData as SharedArrayBuffer);
-const channel = new Channel<SchemaMethods>(tell);
+const methods: ScanMethods = {
+  scan: (order) => clients.use(order.task.source.address, (kafka) => scanSlice(kafka, order)).catch(withStatus),
+  finish: (taskId) => finish(taskId).catch(withStatus),
+};
+const channel = new Channel<SchemaMethods>((message) => {
+  const bytes = (message as { readonly value?: Partial<SliceResult> }).value?.packed?.bytes;
+  parentPort!.postMessage(message, bytes === undefined ? [] : [bytes.buffer]);
+}, methods);
 const schemas = remoteSchemas(channel);
-
-function tell(message: FromWorker, transferred: ArrayBuffer[] = []): void {
-  parentPort!.postMessage(message, transferred);
-}
 
 function taskState(task: ScanTask): TaskState {
   const known = tasks.get(task.id);
@@ -70,34 +73,17 @@ async function scanSlice(kafka: KafkaClient, order: SliceOrder): Promise<SliceRe
   }
 }
 
-async function finish(taskId: number): Promise<void> {
+async function finish(taskId: number): Promise<unknown> {
   const state = tasks.get(taskId);
   tasks.delete(taskId);
   const matcher = await state?.matcher.catch(() => undefined);
-  try {
-    tell({ kind: 'finished', taskId, summary: matcher?.summary?.() });
-  } catch (error) {
-    tell({ kind: 'finished', taskId, failure: failureOf(error) });
-  }
+  return matcher?.summary?.();
 }
 
-function failureOf(error: unknown): Failure {
-  return { status: statusOf(error), message: error instanceof Error ? error.message : String(error) };
+function withStatus(error: unknown): never {
+  throw new HttpError(statusOf(error), error instanceof Error ? error.message : String(error));
 }
 
-function fail(error: unknown): void {
-  tell({ kind: 'failed', failure: failureOf(error) });
-}
-
-parentPort!.on('message', (message: ToWorker) => {
-  if (channel.receive(message)) return;
-  if (message.kind === 'finish') finish(message.taskId).catch(fail);
-  else
-    clients
-      .use(message.order.task.source.address, (kafka) => scanSlice(kafka, message.order))
-      // Sending also fails if the matcher returned a value that cannot be cloned.
-      .then((result) => tell({ kind: 'done', result }, [result.packed.bytes.buffer]))
-      .catch(fail);
-});
+parentPort!.on('message', (message) => channel.receive(message));
 
 lowerThreadPriority(NICENESS);

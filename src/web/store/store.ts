@@ -1,8 +1,7 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { Worker } from 'node:worker_threads';
 import { LRUCache } from 'lru-cache';
-import { Channel, type ChannelMethods, workerFile } from '../../base/index.ts';
+import { type ChannelMessage, type ChannelMethods, Thread, workerFile } from '../../base/index.ts';
 import { memoryPlan } from '../../config/index.ts';
 import { schemaMethods } from '../../schemas/index.ts';
 import { hasIndexes, indexFolder, type SearchablePartition, type WebHost } from '../api/index.ts';
@@ -27,10 +26,7 @@ export interface IndexStatus {
   readonly lagRecords: number;
 }
 
-export interface StoreThread<Methods extends ChannelMethods<Methods>> {
-  readonly worker: Worker;
-  readonly channel: Channel<Methods>;
-}
+export type StoreThread<Methods extends ChannelMethods<Methods>> = Thread<Methods, Exclude<FromThread, ChannelMessage>>;
 
 /** The store of this node, with parts for each partition that has a replica here. Every node makes its own. */
 export class Store {
@@ -43,7 +39,7 @@ export class Store {
   /** By topic id. */
   readonly #queried = new LRUCache<string, true>({ max: 10_000, ttl: QUERIED_MS });
   #states: readonly PartitionState[] = [];
-  #indexer: Worker | undefined;
+  readonly #indexer: StoreThread<object> | undefined;
   #timer: NodeJS.Timeout | undefined;
   #isClosed = false;
 
@@ -52,6 +48,7 @@ export class Store {
     const { facts } = host;
     if (facts.dataDir === null) return;
     this.#setup = { facts, folder: indexFolder(facts.dataDir), partRows, figures: this.budget.figures };
+    this.#indexer = this.newThread('web/store/follower/indexer', this.#setup);
     this.linkFolder = join(this.#setup.folder, LINK_FOLDER);
     try {
       // A crash may have left links, which keep deleted records on the disk.
@@ -110,37 +107,39 @@ export class Store {
     this.#tell(file);
   }
 
-  /** Starts a thread that writes or reads parts or vectors. It can call `HostMethods`, and `more`. */
-  startThread<Methods extends ChannelMethods<Methods>>(
+  /** A thread that writes or reads parts or vectors. It can call `HostMethods`, and `more`. */
+  newThread<Methods extends ChannelMethods<Methods>>(
     program: string,
     workerData: unknown,
-    onEnd: () => void,
     more: object = {},
+    onEnd?: () => void,
   ): StoreThread<Methods> {
     const { schemas, ownNode, logger, config } = this.#host;
-    const resourceLimits = { maxOldGenerationSizeMb: memoryPlan(config).heapMegabytes };
-    const worker = new Worker(workerFile(program), { workerData, resourceLimits });
     const methods: HostMethods = { ...schemaMethods(schemas), relay: (request) => ownNode.ask('relay', request) };
-    const channel = new Channel<Methods>((message) => worker.postMessage(message), { ...methods, ...more });
-    worker.unref();
-    worker.on('message', (message: FromThread) => {
-      if (channel.receive(message)) return;
-      if (message.kind === 'states') this.#states = message.states;
-      else if (message.kind === 'problem') logger.warn({}, message.message);
-      else this.invalidate(message);
+    return new Thread({
+      program: () => ({
+        file: workerFile(program),
+        workerData,
+        resourceLimits: { maxOldGenerationSizeMb: memoryPlan(config).heapMegabytes },
+      }),
+      methods: { ...methods, ...more },
+      onMessage: (message) => {
+        if (message.kind === 'states') this.#states = message.states;
+        else if (message.kind === 'problem') logger.warn({}, message.message);
+        else this.invalidate(message);
+      },
+      onEnd: (cause) => {
+        if (cause !== undefined) logger.error({ err: cause }, `the thread ${program} has failed and starts again`);
+        onEnd?.();
+        return new Error(`the thread ${program} has ended`);
+      },
     });
-    worker.once('error', (error) => logger.error({ err: error }, `the thread ${program} has failed and starts again`));
-    worker.once('exit', () => {
-      onEnd();
-      channel.fail(new Error(`the thread ${program} has ended`));
-    });
-    return { worker, channel };
   }
 
   async close(): Promise<void> {
     this.#isClosed = true;
     clearTimeout(this.#timer);
-    await this.#indexer?.terminate();
+    await this.#indexer?.close();
   }
 
   async #follow(): Promise<void> {
@@ -148,7 +147,7 @@ export class Store {
     try {
       this.budget.note('disk.reserve.bytes', config.number('disk.reserve.bytes'));
       this.#partitions = await ownNode.ask('searchable', null);
-      if (this.#partitions.length > 0 || this.#indexer !== undefined || hasIndexes(facts.dataDir!))
+      if (this.#partitions.length > 0 || this.#indexer!.isRunning || hasIndexes(facts.dataDir!))
         this.#tell({ kind: 'partitions', partitions: this.#partitions, queried: new Set(this.#queried.keys()) });
     } catch (error) {
       logger.debug({ err: error }, 'the server does not say which topics have a search index');
@@ -159,11 +158,7 @@ export class Store {
   }
 
   #tell(message: ToIndexer): void {
-    if (this.#isClosed) return;
-    this.#indexer ??= this.startThread('web/store/follower/indexer', this.#setup, () => {
-      this.#indexer = undefined;
-    }).worker;
-    this.#indexer.postMessage(message);
+    this.#indexer?.tell(message);
   }
 }
 

@@ -197,6 +197,13 @@ test('the limit is that of the request, else of the query, else 1000', async () 
 });
 
 test('the cluster itself is in tables', async () => {
+  const ofPartitions = "select sum(size_bytes) from chronik.partitions where topic = 'orders'";
+  assert.deepEqual(
+    await sql.rows(
+      `select size_bytes > 0 and size_bytes = (${ofPartitions}) and remote_size_bytes = 0 as whole from chronik.topics where topic = 'orders'`,
+    ),
+    [{ whole: true }],
+  );
   assert.deepEqual(await sql.rows("select topic, partitions, records from chronik.topics where topic = 'orders'"), [
     { topic: 'orders', partitions: 2, records: 400 },
   ]);

@@ -1,58 +1,46 @@
-import { Worker } from 'node:worker_threads';
-import { Channel, HttpError, workerFile } from '../../../base/index.ts';
+import { HttpError, Thread, workerFile } from '../../../base/index.ts';
 import { type SchemaSource, schemaMethods } from '../../../schemas/index.ts';
 import { CallWatch } from '../work/call-watch.ts';
-import type { FromWorker, ScanTask, SliceOrder, SliceResult, ToWorker } from '../work/messages.ts';
+import type { ScanMethods, ScanTask, SliceOrder, SliceResult } from '../work/messages.ts';
 
 /** Limit of a worker's heap, unless the process has one. Buffers are limited by the sizes of slices and batches. */
 const HEAP_MB_MAX = 512;
+const OUT_OF_MEMORY = `the scan needs more memory than a thread may have (a quarter of memory.limit.bytes, at most ${HEAP_MB_MAX} MB): look for less at once`;
+const ENDED = 'the thread that looks through the topic has ended: repeat the request';
 /** Time limit for matching one record after the scan was cancelled. */
 const CANCELLED_CALL_MS_MAX = 1_000;
 
 /** The owner's side of a worker thread, which runs one slice at a time. */
 export class ScanWorker {
-  readonly #worker: Worker;
+  readonly #thread: Thread<ScanMethods>;
   readonly #watch = new CallWatch();
-  readonly #channel: Channel<object>;
   readonly #callMsMax: number;
-  readonly #finishing = new Map<number, PromiseWithResolvers<unknown>>();
-  #running:
-    | { readonly task: ScanTask; readonly outcome: PromiseWithResolvers<SliceResult>; partition: number }
-    | undefined;
+  #running: { readonly task: ScanTask; readonly partition: number; readonly timeout: AbortController } | undefined;
   #isEnding = false;
-  #endError: Error | undefined;
   #call: { readonly number: number; readonly sinceMs: number } | undefined;
 
   /**
    * `callMsMax`: how long a matcher may take for one record. `onEnd` is called when the thread has ended, for whatever
-   * reason.
+   * reason. It does not start again, because the matchers of its scans are lost.
    */
   constructor(schemas: SchemaSource, callMsMax: number, onEnd: () => void) {
-    this.#channel = new Channel((message) => this.#tell(message), schemaMethods(schemas));
     this.#callMsMax = callMsMax;
-    this.#worker = new Worker(workerFile('web/scan/scan'), {
-      workerData: this.#watch.memory,
-      resourceLimits: { maxOldGenerationSizeMb: HEAP_MB_MAX },
+    this.#thread = new Thread({
+      program: () => ({
+        file: workerFile('web/scan/scan'),
+        workerData: this.#watch.memory,
+        resourceLimits: { maxOldGenerationSizeMb: HEAP_MB_MAX },
+      }),
+      methods: schemaMethods(schemas),
+      onEnd: (cause: NodeJS.ErrnoException | undefined) => {
+        void this.terminate();
+        onEnd();
+        return cause?.code === 'ERR_WORKER_OUT_OF_MEMORY'
+          ? new HttpError(507, OUT_OF_MEMORY)
+          : (cause ?? new Error(ENDED));
+      },
     });
-    this.#worker.unref();
-    this.#worker.on('message', (message: FromWorker) => this.#receive(message));
-    this.#worker.on('error', (error: NodeJS.ErrnoException) =>
-      this.#settle(
-        error.code === 'ERR_WORKER_OUT_OF_MEMORY'
-          ? new HttpError(
-              507,
-              `the scan needs more memory than a thread may have (a quarter of memory.limit.bytes, at most ${HEAP_MB_MAX} MB): look for less at once`,
-            )
-          : error,
-      ),
-    );
-    this.#worker.on('exit', () => {
-      this.#endError = new Error('the thread that looks through the topic has ended: repeat the request');
-      this.#settle(this.#endError);
-      for (const { reject } of this.#finishing.values()) reject(this.#endError);
-      this.#finishing.clear();
-      onEnd();
-    });
+    this.#thread.start();
   }
 
   /** Whether the worker cannot take a slice now. */
@@ -61,17 +49,16 @@ export class ScanWorker {
   }
 
   /** Rejects with an HttpError, or when the thread ends. */
-  run(order: SliceOrder): Promise<SliceResult> {
-    const outcome = Promise.withResolvers<SliceResult>();
-    this.#running = { task: order.task, partition: order.range.partition, outcome };
+  async run(order: SliceOrder): Promise<SliceResult> {
+    const timeout = new AbortController();
+    this.#running = { task: order.task, partition: order.range.partition, timeout };
     this.#watch.isCancelled = false;
     try {
-      this.#tell({ kind: 'slice', order });
-    } catch (error) {
-      // The matcher's parameter cannot be cloned for the thread.
-      this.#settle(error as Error);
+      return await this.#thread.call('scan', order, timeout.signal).catch(asHttpError);
+    } finally {
+      this.#running = undefined;
+      this.#call = undefined;
     }
-    return outcome.promise;
   }
 
   /** Ends the running slice if it belongs to this scan. */
@@ -81,11 +68,7 @@ export class ScanWorker {
 
   /** Forgets the matcher of a scan and resolves with its last summary. Rejects if that fails, or the thread ends. */
   finish(taskId: number): Promise<unknown> {
-    if (this.#endError !== undefined) return Promise.reject(this.#endError);
-    const outcome = Promise.withResolvers<unknown>();
-    this.#finishing.set(taskId, outcome);
-    this.#tell({ kind: 'finish', taskId });
-    return outcome.promise;
+    return this.#thread.call('finish', taskId).catch(asHttpError);
   }
 
   /** Terminates the thread if its matcher exceeds the time limit. Call it periodically. */
@@ -96,38 +79,18 @@ export class ScanWorker {
     else if (call !== this.#call?.number) this.#call = { number: call, sinceMs: nowMs };
     else if (nowMs - this.#call.sinceMs > (this.#watch.isCancelled ? CANCELLED_CALL_MS_MAX : this.#callMsMax)) {
       const record = `offset ${this.#watch.offset} of ${running.task.topic}-${running.partition}`;
-      this.#isEnding = true;
-      this.#settle(new HttpError(400, `matching ${record} takes more than ${this.#callMsMax / 1000} s`));
+      running.timeout.abort(new HttpError(400, `matching ${record} takes more than ${this.#callMsMax / 1000} s`));
       void this.terminate();
     }
   }
 
-  async terminate(): Promise<void> {
+  terminate(): Promise<void> {
     this.#isEnding = true;
-    await this.#worker.terminate();
+    return this.#thread.close(new Error(ENDED));
   }
+}
 
-  #tell(message: ToWorker): void {
-    this.#worker.postMessage(message);
-  }
-
-  #receive(message: FromWorker): void {
-    if (this.#channel.receive(message)) return;
-    if (message.kind === 'finished') {
-      const { taskId, summary, failure } = message;
-      const outcome = this.#finishing.get(taskId);
-      this.#finishing.delete(taskId);
-      if (failure === undefined) outcome?.resolve(summary);
-      else outcome?.reject(new HttpError(failure.status, failure.message));
-    } else if (message.kind === 'done') this.#settle(message.result);
-    else this.#settle(new HttpError(message.failure.status, message.failure.message));
-  }
-
-  #settle(outcome: SliceResult | Error): void {
-    const running = this.#running;
-    this.#running = undefined;
-    this.#call = undefined;
-    if (outcome instanceof Error) running?.outcome.reject(outcome);
-    else running?.outcome.resolve(outcome);
-  }
+/** The errors of a thread keep their status, but not their class. */
+function asHttpError(error: Error & { readonly statusCode?: number }): never {
+  throw error.statusCode === undefined ? error : new HttpError(error.statusCode, error.message);
 }

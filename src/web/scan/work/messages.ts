@@ -1,4 +1,3 @@
-import type { ChannelMessage } from '../../../base/index.ts';
 import type { ScanRange, ScanSource } from '../types.ts';
 import type { PackedHits } from './hit-pack.ts';
 
@@ -41,21 +40,9 @@ export interface SliceResult {
   readonly unreadable?: { readonly count: number; readonly offset: number; readonly reason: string };
 }
 
-export interface Failure {
-  /** An HTTP status code. */
-  readonly status: number;
-  readonly message: string;
-}
-
-export type ToWorker =
+export interface ScanMethods {
   /** A slice of a scan. One at a time. */
-  | { readonly kind: 'slice'; readonly order: SliceOrder }
-  /** The scan has ended: return the matcher's last summary, and forget the matcher. */
-  | { readonly kind: 'finish'; readonly taskId: number }
-  | ChannelMessage;
-
-export type FromWorker =
-  | { readonly kind: 'done'; readonly result: SliceResult }
-  | { readonly kind: 'failed'; readonly failure: Failure }
-  | { readonly kind: 'finished'; readonly taskId: number; readonly summary?: unknown; readonly failure?: Failure }
-  | ChannelMessage;
+  scan(order: SliceOrder): Promise<SliceResult>;
+  /** The scan has ended: returns the matcher's last summary, and forgets the matcher. */
+  finish(taskId: number): Promise<unknown>;
+}

@@ -125,7 +125,7 @@ export class LookUps implements SearchIndex {
     const lane = this.#laneFor(name, question.user);
     lane.askers.push(question.user);
     try {
-      return await this.#threadOf(lane).channel.call(name, { ...question, partitions, stop } as never, rejectsAt);
+      return await this.#threadOf(lane).call(name, { ...question, partitions, stop } as never, rejectsAt);
     } finally {
       lane.askers.splice(lane.askers.indexOf(question.user), 1);
       // After an error in one partition, the thread may still be reading others.
@@ -149,14 +149,12 @@ export class LookUps implements SearchIndex {
     const share = memoryPlan(this.#host.config).scale ** 2 / (this.#lanes.includes(lane) ? 1 : 4);
     const niceness = this.#lanes.indexOf(lane) > 0 ? NICENESS : 0;
     const setup: LookUpSetup = { cacheBytes: Math.floor(CACHE_BYTES * share), niceness };
-    lane.thread = this.#store.startThread('web/search/index/look-up', setup, () => {
-      lane.thread = undefined;
-    });
+    lane.thread = this.#store.newThread('web/search/index/look-up', setup);
     return lane.thread;
   }
 
   async close(): Promise<void> {
-    await Promise.all([...this.#lanes, this.#forKeys, this.#spare].map(({ thread }) => thread?.worker.terminate()));
+    await Promise.all([...this.#lanes, this.#forKeys, this.#spare].map(({ thread }) => thread?.close()));
   }
 }
 

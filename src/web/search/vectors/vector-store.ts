@@ -1,9 +1,8 @@
 import { join } from 'node:path';
-import type { Worker } from 'node:worker_threads';
 import type { VectorTrouble } from '../../../api/index.ts';
 import type { SchemaMethods } from '../../../schemas/index.ts';
 import { FairLimiter, type UserName, type VectorTopic, vectorsFolder, type WebHost } from '../../api/index.ts';
-import { namesIn, sharedStore } from '../../store/index.ts';
+import { namesIn, type StoreThread, sharedStore } from '../../store/index.ts';
 import { SearchError } from '../request/search-error.ts';
 import { serviceAddress } from './embedding-service.ts';
 import { folderOf } from './file-names.ts';
@@ -28,7 +27,7 @@ export class VectorStore {
   readonly #root: string | undefined;
   /** By folder. `completeMs`: when the vectors last kept up with the records. */
   readonly #reports = new Map<string, VectorReport & { readonly completeMs: number }>();
-  #worker: Worker | undefined;
+  #thread: StoreThread<object> | undefined;
   #timer: NodeJS.Timeout | undefined;
   /** The server may still have the troubles of an earlier web process. */
   #told: string | undefined;
@@ -68,7 +67,7 @@ export class VectorStore {
   async close(): Promise<void> {
     this.#isClosed = true;
     clearTimeout(this.#timer);
-    await this.#worker?.terminate();
+    await this.#thread?.close();
   }
 
   async #poll(): Promise<void> {
@@ -78,8 +77,11 @@ export class VectorStore {
       const folders = new Set(topics.map(({ topicId, source }) => folderOf(topicId, source!)));
       for (const folder of this.#reports.keys()) if (!folders.has(folder)) this.#reports.delete(folder);
       this.isBusy = this.#root !== undefined && (topics.length > 0 || namesIn(this.#root).length > 0);
-      if (!this.isBusy) await this.#worker?.terminate();
-      else if (!this.#isClosed) this.#worker ??= this.#start();
+      if (!this.isBusy) await this.#thread?.stop();
+      else if (!this.#isClosed) {
+        this.#thread ??= this.#newThread();
+        this.#thread.start();
+      }
       const troubles = topics.flatMap((each) => this.#troubleOf(each) ?? []);
       if (JSON.stringify(troubles) !== this.#told) await ownNode.ask('vectorReport', troubles);
       this.#told = JSON.stringify(troubles);
@@ -100,7 +102,7 @@ export class VectorStore {
     return { topic, trouble: 'incomplete', records: report.failedRecords };
   }
 
-  #start(): Worker {
+  #newThread(): StoreThread<object> {
     const { facts, config, ownNode, logger } = this.#host;
     const store = this.#host.shared.get(sharedStore);
     const { figures } = store.budget;
@@ -117,11 +119,7 @@ export class VectorStore {
         this.#reports.set(report.folder, { ...report, completeMs: keepsUp ? performance.now() : before.completeMs });
       },
     };
-    const onEnd = (): void => {
-      this.#worker = undefined;
-      store.budget.note('vectors', 0);
-    };
-    return store.startThread('web/search/vectors/vectors', setup, onEnd, methods).worker;
+    return store.newThread('web/search/vectors/vectors', setup, methods, () => store.budget.note('vectors', 0));
   }
 }
 
