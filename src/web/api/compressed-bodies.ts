@@ -1,5 +1,5 @@
 import { type Readable, Transform } from 'node:stream';
-import { createUnzip } from 'node:zlib';
+import { constants, createUnzip, createZstdDecompress } from 'node:zlib';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { HttpError } from '../../base/index.ts';
 
@@ -10,8 +10,8 @@ const CHUNK_BYTES = 128 * 1024;
 export async function unpacked(request: FastifyRequest, reply: FastifyReply, body: Readable): Promise<Readable> {
   const { 'content-encoding': encoding = 'identity', 'content-length': length } = request.headers;
   if (encoding === 'identity' || length === '0') return body;
-  if (encoding !== 'gzip' && encoding !== 'deflate')
-    throw new HttpError(415, `the content encoding [${encoding}] is not supported: use gzip`);
+  if (!['gzip', 'x-gzip', 'deflate', 'zstd'].includes(encoding))
+    throw new HttpError(415, `the content encoding [${encoding}] is not supported: use gzip or zstd`);
   const counted = new Transform({
     transform(chunk: Buffer, _, done) {
       try {
@@ -25,7 +25,12 @@ export async function unpacked(request: FastifyRequest, reply: FastifyReply, bod
   });
   // Fastify compares this with the length that the client has announced.
   const result = Object.assign(counted, { receivedEncodedLength: 0 });
-  const unzip = createUnzip({ chunkSize: CHUNK_BYTES });
+  // Logstash only flushes the parts of a divided batch, and Elasticsearch takes them without gzip's trailer.
+  const finishFlush = request.routeOptions.url?.endsWith('/_bulk') ? constants.Z_SYNC_FLUSH : constants.Z_FINISH;
+  const unzip =
+    encoding === 'zstd'
+      ? createZstdDecompress({ chunkSize: CHUNK_BYTES })
+      : createUnzip({ chunkSize: CHUNK_BYTES, finishFlush });
   const discard = (): void => {
     body.unpipe(unzip).resume();
     unzip.destroy();
