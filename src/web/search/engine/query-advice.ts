@@ -1,11 +1,13 @@
 import type { WebServices } from '../../api/index.ts';
 import { hintFor, type QueryHint, smallOperatorHint, unknownFieldHint } from '../advice/hints.ts';
+import { substringQueries } from '../advice/substrings.ts';
 import { translate } from '../query/comparisons.ts';
 import type { TypedQuery } from '../query/context.ts';
 import { mappingOf, type Searcher, typesIn } from '../routes/mapping.ts';
 
 /** The fields of each topic cost a search, so they are looked up only until all of the query's are known. */
 const TOPICS_AT_ONCE = 5;
+const SUBSTRING_TIMEOUT = '1s';
 
 /** Hints for mistakes that are visible in the texts of a search. */
 export function visibleHints(typed: readonly TypedQuery[]): (QueryHint | undefined)[] {
@@ -16,8 +18,37 @@ export function visibleHints(typed: readonly TypedQuery[]): (QueryHint | undefin
   });
 }
 
-/** For a query that has found nothing: a field that the newest records lack, or else a visible mistake. */
+/** For a query that has found nothing: a visible mistake, a query that finds its text within words, or an unknown field. */
 export async function fruitlessHint(
+  engine: Searcher,
+  services: WebServices,
+  topics: readonly string[],
+  text: string,
+  signal: AbortSignal,
+): Promise<QueryHint | undefined> {
+  const hint = await mistakeHint(engine, services, topics, text, signal);
+  if (hint?.fix !== undefined || topics.length === 0) return hint;
+  for (const query of substringQueries(text)) {
+    // The newest records come first, and the first hit ends the search.
+    const body = {
+      query: { chronik_query: { query } },
+      size: 1,
+      track_total_hits: false,
+      _source: false,
+      timeout: SUBSTRING_TIMEOUT,
+    };
+    // Advice must not fail a search that has its result.
+    const answer = await engine.answer(services, topics.join(','), body, signal).catch(() => undefined);
+    if (answer === undefined || JSON.parse(answer).hits.hits.length === 0) continue;
+    return {
+      text: 'Search compares whole words and keywords, and records have this text only within longer ones.',
+      fix: { label: `Use ${query}`, text: query, kind: 'q' },
+    };
+  }
+  return hint;
+}
+
+async function mistakeHint(
   engine: Searcher,
   services: WebServices,
   topics: readonly string[],

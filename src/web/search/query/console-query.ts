@@ -13,13 +13,15 @@ import { queryString } from './query-string.ts';
 import { parseFields } from './several-fields.ts';
 import { fuzzinessIn } from './similar.ts';
 import { readingsOf } from './typed-text.ts';
-import { orElse, verbatimClause } from './verbatim.ts';
+import { endsWithinNumber, orElse, verbatimClause } from './verbatim.ts';
 
 /** Without these, the words or the phrase of a query already find its text. */
 const SYNTAX = /[:=<>!~^*?\\()"&|]|(?:^|\s)[-+/[{]|\b(?:AND|OR|NOT)\b/;
 const PLACE = String.raw`(?:^|[\s(+!-])(?:[_@]?(?:topic|partition|offset|timestamp)|_index|_id)`;
 const PLACE_COMPARED = new RegExp(String.raw`${PLACE}(?::[<>[{("]|\s*(?:[<>]|[=!]=)|\s+=)`);
 const PLACE_NAMED = new RegExp(String.raw`${PLACE}:\S`);
+/** The sign of a long number, outside quotes and ranges. Before a short one, such as a status, it excludes. */
+const NEGATIVE_ID = /"(?:[^"\\]|\\.)*"|[[{][^\]}]*[\]}]|(?<=^|[\s(])-(?=\d{6,}(?:[\s)]|$))/g;
 
 /** A query with more parts is only read as a whole. */
 const PARTS_MAX = 32;
@@ -69,7 +71,7 @@ function either({ asQuery, asText }: Reading): Clause {
 }
 
 function read(text: string, context: QueryContext): Reading {
-  const { query } = translate(text);
+  const query = translate(text).query.replace(NEGATIVE_ID, (found) => (found === '-' ? '\\-' : found));
   const searched = new Set<string>();
   const compile = (own: QueryContext): Clause =>
     queryString(query, {
@@ -113,7 +115,8 @@ function pastedTexts(text: string, isUnreadable: boolean, { analyzer }: QueryCon
     '',
   );
   const isPlain = !(quoted === undefined ? SYNTAX : /["\\*]/).test(inner + star) && analyzer.words(inner).length > 0;
-  if (text === '' || text === '*' || (isPlain && !isUnreadable) || isAboutPlaces(text)) return [];
+  if (text === '' || text === '*' || (isPlain && !isUnreadable && !endsWithinNumber(inner)) || isAboutPlaces(text))
+    return [];
   // The query finds an address as such. Its text can be a piece of another one.
   if (!isUnreadable && /^[\da-f:./]+$/i.test(text) && parseNetwork(text) !== undefined) return [];
   const written = quoted === undefined ? [text] : [text, quoted + star];

@@ -9,7 +9,7 @@ import { regexpClause } from './patterns.ts';
 import { type RangeLimit, rangeClause } from './range.ts';
 import { inFields } from './several-fields.ts';
 import { DEPTH_MAX, readingsOf, type TypedOptions, typedPattern, typedSimilar, unescaped } from './typed-text.ts';
-import { orElse } from './verbatim.ts';
+import { endsWithinNumber, orElse } from './verbatim.ts';
 import { existsClause } from './whole-values.ts';
 
 export interface QueryStringOptions extends TypedOptions {
@@ -224,6 +224,8 @@ class Parser {
     // Punctuation between words, such as an arrow, is nothing that a record must have.
     const isSigns = !/[*]/.test(word) && options.context.analyzer.tokens(word).length === 0;
     if (isSigns && options.isNamed !== true) return undefined;
+    if (options.asText !== undefined && options.isNamed !== true && endsWithinNumber(word))
+      return anyOf([this.#word(word, options), options.asText(word)]);
     const readings = readingsOf(word);
     if (readings.length === 1) return this.#word(word, options);
     // Each is escaped again, except for its wildcards.

@@ -20,6 +20,11 @@ const BACKSLASH = 0x5c;
 
 const escaped = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|/]/g, '\\$&');
 
+/** A time without its fraction, or the beginning of an address: digits around a point or comma are one word. */
+export function endsWithinNumber(text: string): boolean {
+  return /\d:\d\d:\d\d$|(?<![\d.])\d{1,3}\.\d{1,3}\.(?:\d{1,3}\.?)?$/.test(text);
+}
+
 /** Matches records that have the text anywhere, with the same case and any whitespace. `isPrefix`: its last word may go on. */
 export function verbatimClause(text: string, isPrefix: boolean, { analyzer, fields }: QueryContext): Clause {
   fields.mayReadAll = true;
@@ -27,7 +32,9 @@ export function verbatimClause(text: string, isPrefix: boolean, { analyzer, fiel
   // `-test` is no part of `unit-test`.
   const start = /^[-+!]/.test(shown) ? String.raw`(?<![\p{L}\p{N}])` : '';
   const source = escaped(shown).replace(/\s+/g, (_, at) => (at === 0 ? '\\s' : '\\s+'));
-  const clause = piecesClause(ALL_FIELDS, shown, [new RegExp(start + source, 'gu')], isPrefix, analyzer);
+  const isOpen = isPrefix || endsWithinNumber(shown);
+  const end = isOpen && !isPrefix && !shown.endsWith('.') ? String.raw`(?!\p{N})` : '';
+  const clause = piecesClause(ALL_FIELDS, shown, [new RegExp(start + source + end, 'gu')], isOpen, analyzer);
   const pieces = [...shown.matchAll(AS_BYTES)]
     .sort(([a], [b]) => b.length - a.length)
     .slice(0, PIECES_MAX)
