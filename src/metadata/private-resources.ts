@@ -31,5 +31,7 @@ export const PrivateResource = {
   DeletedRestore: 1024,
   /** What a cluster restore has reserved and replaced; in a snapshot, also the names of the secret settings. */
   Restore: 1025,
+  /** One resource; a key for each template, ingest pipeline and lifecycle policy. */
+  ShipperSetup: 1030,
 } as const;
 export type PrivateResource = (typeof PrivateResource)[keyof typeof PrivateResource];

@@ -98,6 +98,7 @@ export async function serveWeb(
       plan: ports.web,
       config,
       metadata,
+      controller: parts.controller,
       partitions: replicas,
       broker,
       groups: coordinators.groups,

@@ -13,6 +13,7 @@ import type { WebAnswers } from './process.ts';
 import { relay } from './relay.ts';
 import type { SearchableTopics } from './searchable-topics.ts';
 import type { SessionAnswers } from './sessions.ts';
+import type { SetupAnswers } from './setups.ts';
 import { allowedOperations } from './user-operations.ts';
 
 /** What the web process can ask the node for. */
@@ -53,7 +54,7 @@ export function webAnswers({
   audit,
   iceberg,
   history,
-}: WebSources): Omit<WebAnswers, keyof SessionAnswers> {
+}: WebSources): Omit<WebAnswers, keyof SessionAnswers | keyof SetupAnswers> {
   const icebergReports = async () => (await nodes.all('icebergReports', null)).flatMap(({ answer }) => answer);
   return {
     health: () => ({ notReady: notReady() ?? null }),

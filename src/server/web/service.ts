@@ -3,7 +3,7 @@ import type { Logger } from '../../base/index.ts';
 import type { Broker } from '../../broker/index.ts';
 import { type ServerConfig, type ServerOptions, withListenerSettings } from '../../config/index.ts';
 import { type GroupCoordinator, isDeletedGroup, measureLags } from '../../coordinator/index.ts';
-import type { Metadata } from '../../metadata/index.ts';
+import type { Controller, Metadata } from '../../metadata/index.ts';
 import type { ReplicaManager } from '../../replication/index.ts';
 import type { Transport } from '../../transport/index.ts';
 import { hasIndexes, type NodeFacts } from '../../web/api/index.ts';
@@ -18,6 +18,7 @@ import { answerUser } from './permissions.ts';
 import type { WebAnswers } from './process.ts';
 import { SearchableTopics } from './searchable-topics.ts';
 import { endOutdatedSessions, sessionAnswers } from './sessions.ts';
+import { setupAnswers } from './setups.ts';
 import { deleteUnusedIndexes } from './unused-indexes.ts';
 
 interface Parts
@@ -27,6 +28,7 @@ interface Parts
   readonly plan: WebPlan | undefined;
   readonly config: ServerConfig;
   readonly metadata: Metadata;
+  readonly controller: Pick<Controller, 'alterConfigs'>;
   readonly partitions: ReplicaManager;
   readonly broker: Broker;
   readonly groups: GroupCoordinator;
@@ -67,6 +69,7 @@ export async function openWebService(parts: Parts, listens: boolean): Promise<We
   const nodes = new ClusterQuestions(nodeId, { ...parts, dataDir, searchable, lagSamples }, metadata, transport);
   const answers: WebAnswers = {
     ...webAnswers({ ...parts, nodes, searchable, history: () => history }),
+    ...setupAnswers(parts),
     ...sessionAnswers(parts, () => parts.address().login!.listener),
   };
   const endpoint: WebEndpoint = new WebEndpoint(

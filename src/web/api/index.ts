@@ -41,6 +41,7 @@ export type {
   WebServices,
 } from './services.ts';
 export type { BrowserSession, RemoteUser, SessionQuestions, SignedInUser, WebUser } from './session-questions.ts';
+export type { SetupQuestions, TopicTimes } from './setups.ts';
 export { Slots } from './slots.ts';
 export type { ValidatorHost, ValidatorMethods, ValidatorStart } from './validator-messages.ts';
 export { type VectorChunk, type VectorPeer, type VectorTopic, vectorsFolder } from './vectors.ts';

@@ -10,6 +10,7 @@ import type { Instances } from './instances.ts';
 import type { NodeFacts } from './parent-messages.ts';
 import type { SearchablePartition } from './searchable.ts';
 import type { RemoteUser, SessionQuestions } from './session-questions.ts';
+import type { SetupQuestions } from './setups.ts';
 import type { VectorQuestions } from './vectors.ts';
 
 /** The server process that this web process belongs to. */
@@ -30,7 +31,7 @@ export interface LocalNode {
 export type AskedResource = readonly [kind: 'Cluster' | 'Topic' | 'Group' | 'TransactionalId', name: string | null];
 
 /** Requests to the server process, each with its parameter and response, which are sent as JSON. */
-export interface NodeQuestions extends SessionQuestions, IcebergQuestions, VectorQuestions {
+export interface NodeQuestions extends SessionQuestions, SetupQuestions, IcebergQuestions, VectorQuestions {
   /** `notReady` is null if the node serves Kafka clients, and otherwise the reason as a sentence. */
   readonly health: { readonly parameter: null; readonly answer: { readonly notReady: string | null } };
   /** Members and impaired partitions. Waits up to 2 s for nodes that do not respond. */

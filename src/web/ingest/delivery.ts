@@ -11,6 +11,8 @@ import {
 import { Outbox, type SentRecord } from '../../json-records/index.ts';
 import { ErrorCode, type RecordInput } from '../../protocol/index.ts';
 import { disconnectSignal, type WebServices } from '../api/index.ts';
+import { RecordTimes } from './record-times.ts';
+import { sharedSetups } from './setup/setup-store.ts';
 
 /** Of a request with records, after decompression. Logstash sends 20 MB, and OTLP recommends this limit. */
 export const BODY_BYTES_MAX = 64 * 1024 * 1024;
@@ -24,11 +26,19 @@ const { LEADER_NOT_AVAILABLE, TOPIC_AUTHORIZATION_FAILED, UNKNOWN_TOPIC_OR_PARTI
 /** The records of one request for one topic. Unlike an import, it stores the valid ones even if others are refused. */
 export class Delivery {
   readonly topic: string;
+  readonly times: RecordTimes;
   readonly #reply: FastifyReply;
   readonly #outbox: Outbox;
   #count = 0;
 
-  private constructor(reply: FastifyReply, topic: string, partitions: number, expectedBytes: number) {
+  private constructor(
+    reply: FastifyReply,
+    topic: string,
+    partitions: number,
+    times: RecordTimes,
+    expectedBytes: number,
+  ) {
+    this.times = times;
     this.topic = topic;
     this.#reply = reply;
     this.#outbox = new Outbox(topic, partitions, { expectedBytes });
@@ -36,7 +46,15 @@ export class Delivery {
 
   /** Creates the topic if it is missing. Throws as `finalRefusal` does, or that refusal. */
   static async open(reply: FastifyReply, topic: string, expectedBytes = 0): Promise<Delivery> {
-    return new Delivery(reply, topic, await openTopic(reply.request.services, topic).catch(fail), expectedBytes);
+    const { services } = reply.request;
+    const partitions = await openTopic(services, topic).catch(fail);
+    return new Delivery(
+      reply,
+      topic,
+      partitions,
+      await RecordTimes.of(services.host, topic).catch(fail),
+      expectedBytes,
+    );
   }
 
   /** Copies the record, and returns its position in the result of `send`. */
@@ -58,7 +76,8 @@ export class Delivery {
 }
 
 /** Returns the number of partitions. A missing topic is created for logs, if the user and the settings allow it. */
-export async function openTopic({ kafka, config }: WebServices, name: string): Promise<number> {
+export async function openTopic(services: WebServices, name: string): Promise<number> {
+  const { kafka, config } = services;
   const count = async (): Promise<number | undefined> => {
     try {
       return (await existingTopics(kafka, [name]))[0]!.partitions.length || undefined;
@@ -80,12 +99,24 @@ export async function openTopic({ kafka, config }: WebServices, name: string): P
       UNKNOWN_TOPIC_OR_PARTITION,
       `there is no topic ${name}, and auto.create.topics.enable is false: create it first`,
     );
-  const [result] = await createTopics(kafka, [{ name, partitions: -1, replicationFactor: -1, settings: LOG_SETTINGS }]);
+  const planned = await plannedTopic(services, name);
+  const [result] = await createTopics(kafka, [{ ...planned, settings: [...LOG_SETTINGS, ...planned.settings] }]);
   const refusal = topicRefusal(result!);
   if (refusal.is(TOPIC_AUTHORIZATION_FAILED)) throw forbidden('Create', `${name}, which does not exist`);
   if (!refusal.is(ErrorCode.NONE, ErrorCode.TOPIC_ALREADY_EXISTS)) throw refusal;
   // This node may learn of the topic after the controller has answered.
   return kafka.retry(async () => (await count()) ?? Promise.reject(new KafkaError(LEADER_NOT_AVAILABLE, null, name)));
+}
+
+/** A new topic as the templates want it. Their count of replicas can only raise the default, which protects the records. */
+export async function plannedTopic({ host, kafka, config }: WebServices, name: string) {
+  const setups = await host.shared.get(sharedSetups).current();
+  const { partitions = -1, replicas = 0, retentionMs } = setups.planOf(setups.templatesOf(name));
+  const wantsMore = replicas + 1 > config.number('default.replication.factor');
+  const replicationFactor = wantsMore ? Math.min(replicas + 1, (await kafka.metadata([])).brokers.length) : -1;
+  const settings: (readonly [string, string])[] =
+    retentionMs === undefined ? [] : [['retention.ms', String(retentionMs)]];
+  return { name, partitions, replicationFactor, settings };
 }
 
 /** Returns an error that a repetition of the request would get too. For any other, throws status 503, which shippers retry. */

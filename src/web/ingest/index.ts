@@ -1,3 +1,17 @@
-export { BODY_BYTES_MAX, Delivery, finalRefusal, openTopic } from './delivery.ts';
+export { BODY_BYTES_MAX, Delivery, finalRefusal, openTopic, plannedTopic } from './delivery.ts';
 export { otlpModule } from './otlp/routes.ts';
+export { runPipeline } from './setup/pipeline.ts';
+export { sharedSetups } from './setup/setup-store.ts';
+export { joinMappings, type Setups } from './setup/setups.ts';
+export type {
+  FieldKind,
+  FieldRule,
+  Mapping,
+  PipelineStep,
+  Setup,
+  SetupContents,
+  SetupKind,
+  Template,
+  TopicPlan,
+} from './setup/types.ts';
 export { Turns } from './turns.ts';

@@ -6,6 +6,7 @@ import type { Matcher } from '../scan/index.ts';
 import { Analyzer } from '../values/index.ts';
 import { type Document, type DocumentFormats, toDocument } from './document/document.ts';
 import type { Field } from './document/field.ts';
+import type { FieldTypes } from './document/field-types.ts';
 import { needsOf } from './document/needs.ts';
 import { RequestFields } from './document/request-fields.ts';
 import { type Clause, NO_MATCH } from './query/clause.ts';
@@ -21,6 +22,7 @@ export interface QueryFilter extends DocumentFormats {
   /** The value of `now`, the same in all threads. */
   readonly nowMs: number;
   readonly formerNames: FormerNames;
+  readonly types?: FieldTypes;
   readonly analyzer: AnalyzerName;
   /** The zone of times that are compared with the timestamp. Default: UTC. */
   readonly timeZone?: string | undefined;
@@ -40,7 +42,7 @@ export function queryClause(filter: QueryFilter): { readonly clause: Clause; rea
   const context = {
     nowMs,
     dates: dateStyle(nowMs),
-    fields: new RequestFields(filter.formerNames),
+    fields: new RequestFields(filter.formerNames, filter.types),
     analyzer: new Analyzer(filter.analyzer),
     scoring: undefined,
     named: new Map(),

@@ -14,7 +14,7 @@ import { pointInTimeRoutes } from './routes/point-in-time-routes.ts';
 import { refusedRoutes } from './routes/refused-routes.ts';
 import { scrollRoutes } from './routes/scroll-routes.ts';
 import { searchRoutes } from './routes/search-routes.ts';
-import { setupRoutes } from './routes/setup-routes.ts';
+import { setupRoutes } from './routes/setup/setup-routes.ts';
 import { vectorRoutes } from './routes/vector-routes.ts';
 import { sharedVectors } from './vectors/vector-store.ts';
 

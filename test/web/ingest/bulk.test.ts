@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { after, suite, test } from 'node:test';
-import { gzipSync } from 'node:zlib';
+import { constants, gzipSync, zstdCompressSync } from 'node:zlib';
 import { createTopics, deleteTopics, describeSettings, ResourceType } from '../../../src/client/index.ts';
 import { searchModule } from '../../../src/web/search/index.ts';
-import { startWeb, type TestWeb } from '../host/support/web.ts';
+import { type ServedWeb, startAnsweredWeb, startWeb } from '../host/support/web.ts';
 import { storedIn, valuesIn } from './support/stored.ts';
 
-const web = await startWeb([searchModule]);
+const web = await startAnsweredWeb([searchModule]);
 
-async function bulk(path: string, body: string | Buffer, headers = {}, to: TestWeb = web) {
+async function bulk(path: string, body: string | Buffer, headers = {}, to: ServedWeb = web) {
   const init = { method: 'POST', headers: { 'content-type': 'application/x-ndjson', ...headers }, body };
   const response = await fetch(to.url + path, init as RequestInit);
   const text = await response.text();
@@ -129,6 +129,45 @@ suite('_bulk', () => {
     assert.equal(tooLarge.status, 413);
   });
 
+  test("reads zstd, and gzip without its trailer as in the parts of Logstash's large batches", async () => {
+    const text = lines(INDEX, { n: 1 });
+    const send = (body: Buffer, encoding: string) => bulk('/packed/_bulk', body, { 'content-encoding': encoding });
+    assert.deepEqual((await send(zstdCompressSync(text), 'zstd')).statuses, [201]);
+    assert.equal((await send(zstdCompressSync(text).subarray(0, -4), 'zstd')).status, 400);
+    const flushed = (part: string) => gzipSync(part, { finishFlush: constants.Z_SYNC_FLUSH });
+    assert.deepEqual((await send(flushed(text + text.slice(0, -3)), 'gzip')).statuses, [201, 400]);
+  });
+
+  test('takes what Elasticsearch 8 takes beside an action', async () => {
+    const action = { index: { require_alias: true, dynamic_template_params: {} }, attempts: 0 };
+    const path = '/lenient/_bulk?include_source_on_error=false&require_alias=true';
+    assert.deepEqual((await bulk(path, lines(action, {}))).statuses, [201]);
+  });
+
+  test('refuses only the items of an index whose name no topic can have', async () => {
+    await create('a.b');
+    for (const index of ['a_b', '_new', '..', '__consumer_offsets']) {
+      const { status, statuses } = await bulk('/_bulk', lines({ index: { _index: index } }, {}));
+      assert.deepEqual([status, statuses], [200, [400]], index);
+    }
+  });
+
+  test("gives a record its document's time, unless the topic would delete it at once or too late", async () => {
+    await create('times', [['message.timestamp.after.max.ms', '9223372036854775807']]);
+    await create('seconds', [['time.fields', '@timestamp:s']]);
+    const [startMs, dayMs] = [Date.now(), 86_400_000];
+    const ownMs = startMs - dayMs;
+    const kept = [new Date(ownMs).toISOString(), ownMs, `${ownMs}.123456`];
+    const replaced = [startMs - 8 * dayMs, startMs + dayMs, ownMs / 1_000, 'noon', null];
+    await bulk('/times/_bulk', lines(...[...kept, ...replaced].flatMap((time) => [INDEX, { '@timestamp': time }])));
+    await bulk('/seconds/_bulk', lines(INDEX, { '@timestamp': ownMs / 1_000 }));
+    const stored = [...(await storedIn(web, 'seconds')), ...(await storedIn(web, 'times'))];
+    assert.deepEqual(
+      stored.map(({ timestamp }) => (timestamp >= startMs && timestamp <= Date.now() ? 'arrival' : timestamp)),
+      [ownMs, ...kept.map(() => ownMs), ...replaced.map(() => 'arrival')],
+    );
+  });
+
   test('puts the days of an index into one topic, which patterns and dates find', async () => {
     await create('app');
     await create('app-2027.01.01');
@@ -188,35 +227,15 @@ suite('_bulk', () => {
     assert.deepEqual([status, headers.get('retry-after')], [503, '1']);
   });
 
-  // The requests are written after the sources of the shippers, which these tests do not run.
-  test('answers the requests of Filebeat and Logstash, and says what has no effect', async () => {
-    assert.equal((await web.request('/_license')).body.license.status, 'active');
-    for (const [asked, path] of [
-      ['GET', '/_ilm/policy/filebeat'],
-      ['HEAD', '/_index_template/filebeat-9.1.0'],
-      ['GET', '/_ingest/pipeline/filebeat-9.1.0-nginx-access-pipeline'],
-    ] as const) {
-      assert.equal((await fetch(web.url + path, { method: asked })).status, 404, path);
-      const { body, headers } = await web.request(path, { method: 'PUT', body: { any: 1 } });
-      assert.equal(body.acknowledged, true);
-      assert.match(headers.get('warning')!, /^299 Chronik "the \w+ \[filebeat.*\] has no effect/);
-    }
-    const stream = '/_data_stream/filebeat-9.1.0';
-    const statuses = [];
-    for (const method of ['GET', 'PUT', 'GET']) statuses.push((await web.request(stream, { method })).status);
-    assert.deepEqual(statuses, [404, 200, 200]);
-    const body = lines(
-      { create: { _index: 'filebeat-9.1.0', _id: null, routing: null, pipeline: 'nginx' } },
-      {},
-      INDEX,
-      '',
-    );
+  test('answers briefly as Filebeat and Logstash ask, and says that the lines of a module stay unparsed', async () => {
+    const pipeline = 'filebeat-9.1.0-nginx-access-pipeline';
+    const body = lines({ create: { _index: 'filebeat-9.1.0', _id: null, routing: null, pipeline } }, {}, INDEX, '');
     const short = await bulk('/_bulk?filter_path=errors,items.*.error,items.*.status', body);
     assert.match(
       short.text,
       /^\{"errors":true,"items":\[\{"create":\{"status":201\}\},\{"index":\{"status":400,"error":\{"type"/,
     );
-    assert.match(short.headers.get('warning')!, /the pipeline \[nginx\] has no effect/);
+    assert.match(short.headers.get('warning')!, /the pipeline \[filebeat-.*\] are stored unparsed/);
     assert.equal((await bulk('/_bulk?filter_path=items.*.status,items.*.error,errors', body)).text, short.text);
   });
 

@@ -4,10 +4,10 @@ import { after, suite, test } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { ProtobufReader } from '../../../src/base/index.ts';
 import { otlpModule } from '../../../src/web/ingest/index.ts';
-import { startWeb } from '../host/support/web.ts';
+import { startAnsweredWeb } from '../host/support/web.ts';
 import { storedIn, valuesIn } from './support/stored.ts';
 
-const web = await startWeb([otlpModule]);
+const web = await startAnsweredWeb([otlpModule]);
 /** The same request in both encodings. record-otlp.py has written them with OpenTelemetry's library. */
 const recorded = JSON.parse(readFileSync(new URL('support/otlp-request.json', import.meta.url), 'utf8'));
 const protobuf = Buffer.from(recorded.protobuf, 'base64');

@@ -57,6 +57,27 @@ suite('logs and files obey the rules of producers', () => {
   const countIn = async (topic: string): Promise<number> =>
     (await administer(`/_api/topics/${topic}/records`)).records.length;
 
+  test("a template needs rights on its topics, and nobody replaces another's pipeline", async () => {
+    const status = async (user: string, path: string, body: object) =>
+      (await ask(user, path, JSON.stringify(body))).status;
+    const template = (pattern: string, inner = {}) => ({ index_patterns: [pattern], template: inner });
+    assert.equal(await status('writer', '/_index_template/own', template('app-*')), 200);
+    assert.equal(await status('writer', '/_index_template/all', template('*')), 403);
+    const [brief, long] = ['1d', '30d'].map((age) => ({ lifecycle: { data_retention: age } }));
+    assert.equal(await status('writer', '/_index_template/brief', template('app-new', brief)), 403);
+    assert.equal(await status('creator', '/_index_template/long', template('app-old', long)), 403);
+    const [scrub, empty] = [{ processors: [{ remove: { field: 'a' } }] }, { processors: [] }];
+    for (const [user, name, body, expected] of [
+      ['admin', 'shared', scrub, 200],
+      ['writer', 'shared', scrub, 200],
+      ['writer', 'shared', empty, 403],
+      ['creator', 'own', scrub, 200],
+      ['writer', 'own', empty, 200],
+    ] as const)
+      assert.equal(await status(user, `/_ingest/pipeline/${name}`, body), expected);
+    assert.deepEqual(JSON.parse((await ask('creator', '/_ingest/pipeline')).text), { shared: scrub, own: scrub });
+  });
+
   for (const [name, way] of Object.entries(WAYS)) {
     test(`${name} needs Write on the topic, and Create for a missing one`, async () => {
       const [topic, before] = [`app-${name}`, await countIn('app-old')];

@@ -1,8 +1,7 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { checkJsonLimits, HttpError, ProtobufError } from '../../../base/index.ts';
-import { topicRules } from '../../../json-records/index.ts';
 import { type MakeWebModule, requestUtf8, statusOf, unpacked, type WebHost } from '../../api/index.ts';
-import { BODY_BYTES_MAX, Delivery, finalRefusal } from '../delivery.ts';
+import { BODY_BYTES_MAX, Delivery } from '../delivery.ts';
 import { Turns } from '../turns.ts';
 import { jsonLogs } from './json.ts';
 import { logJson, type ReadLog, timeMsOf } from './log-record.ts';
@@ -15,8 +14,6 @@ const TOPIC_HEADER = 'x-chronik-topic';
 const DEFAULT_TOPIC = 'otel-logs';
 /** Memory for a record besides its value. */
 const RECORD_BYTES = 64;
-/** Times this close to now are used without a look at the topic's settings. */
-const USUAL_DELAY_MS = 60_000;
 
 /** OpenTelemetry's protocol over HTTP, for logs. */
 export const otlpModule: MakeWebModule = (host) => ({ routes: (app) => otlpRoutes(app, host) });
@@ -56,9 +53,8 @@ function otlpRoutes(app: FastifyInstance, { logger }: WebHost): void {
 async function takeLogs(request: Request, reply: FastifyReply): Promise<object> {
   const topic = String(request.headers[TOPIC_HEADER] ?? DEFAULT_TOPIC);
   if (!/^[\w.-]{1,249}$/.test(topic)) throw new HttpError(400, `the header ${TOPIC_HEADER} must name one topic`);
-  const [turns, nowMs] = [new Turns(), Date.now()];
+  const turns = new Turns();
   let delivery: Delivery | undefined;
-  let kept: { readonly fromMs: number; readonly toMs: number } | undefined;
   let [rejected, reason] = [0, ''];
   const reject = ({ message }: Error): void => {
     if (rejected++ === 0) reason = message;
@@ -71,12 +67,10 @@ async function takeLogs(request: Request, reply: FastifyReply): Promise<object> 
       continue;
     }
     delivery ??= await Delivery.open(reply, topic);
-    const value = Buffer.from(logJson(record, origin, nowMs));
+    const { times } = delivery;
+    const value = Buffer.from(logJson(record, origin, times.arrivalMs));
     request.reserveMemory(value.length);
-    const timeMs = timeMsOf(record, nowMs);
-    if (Math.abs(timeMs - nowMs) > USUAL_DELAY_MS) kept ??= await keptTimes(request, topic, nowMs);
-    const isKept = kept === undefined || (timeMs >= kept.fromMs && timeMs <= kept.toMs);
-    delivery.add({ value, timestamp: isKept ? timeMs : nowMs });
+    delivery.add({ value, timestamp: times.timestampOf(timeMsOf(record, times.arrivalMs)) });
   }
   for (const outcome of (await delivery?.send()) ?? []) if (outcome instanceof Error) reject(outcome);
   if (!isProtobuf(request))
@@ -106,17 +100,4 @@ function* logsOf(request: Request): Generator<ReadLog, void> {
     if (!(error instanceof ProtobufError || error instanceof SyntaxError)) throw error;
     throw new HttpError(400, `the body is no ExportLogsServiceRequest: ${error.message}`);
   }
-}
-
-/** The timestamps that the topic neither refuses nor deletes at once. A record with another gets the time of its arrival. */
-async function keptTimes(
-  { services }: Request,
-  topic: string,
-  nowMs: number,
-): Promise<{ fromMs: number; toMs: number }> {
-  const rules = await topicRules(services.kafka, topic).catch((error: unknown) => {
-    throw finalRefusal(error);
-  });
-  if (rules === undefined) return { fromMs: nowMs - USUAL_DELAY_MS, toMs: nowMs + USUAL_DELAY_MS };
-  return { fromMs: Math.max(rules.earliestMs, rules.retainedFromMs) + USUAL_DELAY_MS, toMs: rules.latestMs };
 }

@@ -2,7 +2,7 @@ import { counted, HttpError, workerFile } from '../../../base/index.ts';
 import { formerNames } from '../../../decoding/index.ts';
 import type { WebServices } from '../../api/index.ts';
 import { heldIn, type ScanEvent, type ScanHit, Scanner, type ScanProgress } from '../../scan/index.ts';
-import { findSkips, type QueryFilter, queryMatcher, queryProgram } from '../../search/index.ts';
+import { findSkips, type QueryFilter, queryMatcher, queryProgram, topicTypes } from '../../search/index.ts';
 import type { MessagesContext } from '../context.ts';
 import { type Filter, type FilterMatcher, makeFilter } from '../filter/make-filter.ts';
 import { FilterError } from '../filter/sandbox.ts';
@@ -24,11 +24,12 @@ export interface AskedFilter extends Formats {
 export async function readFilter(
   topic: string,
   { filter = '', search = '', query = '', timeZone, keyFormat, valueFormat }: AskedFilter,
-  { schemas, ownNode, sides }: MessagesContext,
+  { schemas, host, sides }: MessagesContext,
 ): Promise<RecordFilter | undefined> {
   if (query.trim() !== '') {
     if (filter.trim() !== '' || search !== '')
       throw new HttpError(400, 'query cannot be combined with filter or search: use one of them');
+    const analyzer = await host.ownNode.ask('analyzer', topic);
     const asked = {
       topic,
       keyFormat,
@@ -36,7 +37,8 @@ export async function readFilter(
       query,
       timeZone,
       nowMs: Date.now(),
-      analyzer: await ownNode.ask('analyzer', topic),
+      analyzer,
+      types: await topicTypes(host, topic, analyzer),
       formerNames: await formerNames(schemas, topic),
     };
     try {

@@ -11,15 +11,17 @@ const SHOWN_MAX = 40;
 const EIGHT_BYTES_IN_BASE64 = /^[\w+/]{10}[AEIMQUYcgkosw048]=$/;
 
 /** For a field that a request uses as a time. */
-export function timeHint({ asked }: Field, leaves: readonly Leaf[]): QueryHint | undefined {
+export function timeHint({ asked, name }: Field, leaves: readonly Leaf[]): QueryHint | undefined {
   // Zero usually stands for no time.
   const odd = leaves
     .map((leaf) => Number(numberOf(leaf)))
     .find((each) => each > 0 && (each < MS_MIN || each >= MS_MAX));
   if (odd !== undefined) {
-    const unit = odd < MS_MIN ? 'seconds' : odd < MICROS_MAX ? 'microseconds' : 'nanoseconds';
+    const [unit, short] =
+      odd < MS_MIN ? ['seconds', 's'] : odd < MICROS_MAX ? ['microseconds', 'us'] : ['nanoseconds', 'ns'];
+    const setting = `time.fields=${name.replace(/^value\./, '')}:${short}`;
     return {
-      text: `${asked} is used as a time, so its numbers count as milliseconds since 1970, but ${odd} looks like ${unit}. Compare it with a number of ${unit}, and group it with histogram.`,
+      text: `${asked} is used as a time, so its numbers count as milliseconds since 1970, but ${odd} looks like ${unit}. If so, give the topic the setting ${setting}.`,
     };
   }
   const other = leaves.find(

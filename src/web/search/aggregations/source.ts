@@ -1,6 +1,6 @@
 import { dateOf, type Leaf, numberOf } from '../../values/index.ts';
 import type { Document } from '../document/document.ts';
-import type { Field } from '../document/field.ts';
+import { type Field, forOrder } from '../document/field.ts';
 import type { QueryContext } from '../query/context.ts';
 import { isObject, type Options } from '../request/json-object.ts';
 import type { Table } from '../table/table.ts';
@@ -23,7 +23,7 @@ export interface ValueSource {
 export function valueSource(options: Options, { nowMs, fields }: QueryContext, needsTimes: boolean): ValueSource {
   const asked = options.string('field');
   if (asked === undefined) throw options.wrong('field', 'a name');
-  const field = fields.need(asked);
+  const field = fields.need(forOrder(fields.find(asked)));
   if (needsTimes) fields.compared.asTimes.add(asked);
   const missing = (options.any('missing') ?? undefined) as Leaf | undefined;
   if (isObject(missing) || Array.isArray(missing)) throw options.wrong('missing', 'a single value');

@@ -1,6 +1,7 @@
-import { type NameTest, namePattern } from '../../../base/index.ts';
-import { eachLeaf, isLeaf, isText, type Leaf } from '../../values/index.ts';
+import { isoTimeText, type NameTest, namePattern } from '../../../base/index.ts';
+import { eachLeaf, epochTime, isLeaf, isText, type Leaf } from '../../values/index.ts';
 import { type Document, type FieldNames, idOf, type Place } from './document.ts';
+import type { FieldType } from './field-types.ts';
 
 /** What the index knows of a document without its record. */
 export type PlaceField = keyof Place;
@@ -14,8 +15,12 @@ export interface Field {
    * a former name has two: see {@link namesOf}.
    */
   readonly name: string;
-  /** Asked for as `name.keyword`: only whole values count, not their words. */
+  /** Declared a keyword, or asked for as `name.keyword`: only whole values count, not their words. */
   readonly isKeyword: boolean;
+  /** Only a rule for strings makes it a keyword. See {@link forOrder}. */
+  readonly mayBeDate?: boolean | undefined;
+  /** The field whose numbers are converted to give these times. */
+  readonly converts?: Field;
   /** Set if the field is the record's topic, partition, offset or timestamp. */
   readonly place?: PlaceField;
   /** Whether the field is part of key, value or headers, whose words are indexed. */
@@ -65,6 +70,28 @@ export function findField(asked: string, current = (name: string) => name): Fiel
   const covers = coverTest(name);
   const leaves = name === '*' ? allLeaves : name.includes('*') ? matchingLeaves(covers) : leavesBelow(name);
   return { ...CONTENT, asked, name, isKeyword, covers, leaves: orStored({ name, covers }, leaves) };
+}
+
+/** Applies a declared type. The field's leaves stay as they are, unless they are times in another unit. */
+export function typedField(field: Field, type: FieldType): Field {
+  if (type.kind !== 'time') return { ...field, isKeyword: type.kind === 'keyword', mayBeDate: type.isInferred };
+  const isEventTime = field.name === EVENT_TIME;
+  if (type.unit === 'ms') return isEventTime ? field : { ...field, isTime: true };
+  const converts = isEventTime ? OWN_EVENT_TIME : field;
+  const convert = (leaf: Leaf): Leaf => {
+    const time = epochTime(leaf, type.unit);
+    return time === undefined ? leaf : time.nanos === 0 ? time.ms : isoTimeText(time);
+  };
+  const leaves: Field['leaves'] = (document) => {
+    const own = converts.leaves(document);
+    return own.length === 0 && isEventTime ? [document.timestamp] : own.map(convert);
+  };
+  return { ...recordField(field.asked, field.name, leaves), isKeyword: false, isTime: true, converts };
+}
+
+/** For ranges, sorting and aggregations, in which dates that no mapping names stay dates. */
+export function forOrder(field: Field): Field {
+  return field.mayBeDate === true ? { ...field, isKeyword: false } : field;
 }
 
 /**

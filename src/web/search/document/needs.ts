@@ -5,7 +5,8 @@ import { type Field, namesOf } from './field.ts';
 /** Undefined if the fields cover all of a record. `hasHits`: documents may be `kept`. */
 export function needsOf(fields: readonly Field[], hasHits = false): DocumentNeeds | undefined {
   if (fields.some(({ name }) => name === '*')) return undefined;
-  const paths = fields.flatMap(({ name, isContent }) => {
+  const paths = fields.flatMap((field) => {
+    const { name, isContent } = field.converts ?? field;
     // `@timestamp` is read from the value if that has one.
     if (!isContent) return name === '@timestamp' ? [['value', name]] : [];
     return namesOf(name).map((each) => {

@@ -1,5 +1,6 @@
 import type { FormerNames } from '../../../decoding/index.ts';
-import { type Field, findField } from './field.ts';
+import { type Field, findField, namesOf, typedField } from './field.ts';
+import { type FieldTypes, NO_TYPES, typeOf } from './field-types.ts';
 
 /** How a request compares values, for its warnings. */
 export interface Compared {
@@ -19,9 +20,11 @@ export class RequestFields {
   mayReadAll = false;
   readonly compared: Compared = { asTimes: new Set(), hasKeyRange: false, doubts: new Set() };
   readonly #formerNames: FormerNames;
+  readonly #types: FieldTypes;
   readonly #needed = new Map<string, Field>();
 
-  constructor(formerNames: FormerNames = new Map()) {
+  constructor(formerNames: FormerNames = new Map(), types = NO_TYPES) {
+    this.#types = types;
     this.#formerNames = formerNames;
   }
 
@@ -32,7 +35,13 @@ export class RequestFields {
 
   /** For a field that is only shown, or may stay unused. */
   find(asked: string): Field {
-    return findField(asked, (name) => this.#current(name));
+    const find = (name: string): Field => findField(name, (written) => this.#current(written));
+    const field = find(asked);
+    const [name = ''] = namesOf(field.name);
+    const path = name === '@timestamp' ? name : /^value\.([^*]+)$/.exec(name)?.[1];
+    const type = path === undefined || field.isKeyword ? undefined : typeOf(this.#types, path);
+    if (type === undefined || (name === '@timestamp' && type.kind !== 'time')) return field;
+    return typedField(type.name === path ? field : { ...find(`value.${type.name}`), asked }, type);
   }
 
   /** For a field that is matched, sorted by or aggregated. */

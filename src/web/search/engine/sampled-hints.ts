@@ -3,9 +3,12 @@ import type { QueryHint } from '../advice/hints.ts';
 import { longKeysHint, timeHint } from '../advice/value-hints.ts';
 import type { Document } from '../document/document.ts';
 import { type Field, findField, OWN_EVENT_TIME } from '../document/field.ts';
+import { NO_TYPES } from '../document/field-types.ts';
+import { RequestFields } from '../document/request-fields.ts';
 import { isObject } from '../request/json-object.ts';
 import type { SearchRequest } from '../request/search-request.ts';
 import type { Searcher } from '../routes/mapping.ts';
+import { topicTypes } from './topic-types.ts';
 
 /** The newest records of a topic that are looked at, and how long their hints are kept. */
 const [RECORDS, KEPT_MS] = [20, 10_000];
@@ -58,7 +61,10 @@ export class SampledHints {
     assumptions: Assumptions,
     signal: AbortSignal,
   ): Promise<readonly QueryHint[]> {
-    const { names, times, hasKeyRange } = assumptions;
+    const { names, hasKeyRange } = assumptions;
+    const types = assumptions.times.length === 0 ? NO_TYPES : await topicTypes(services.host, topic, 'standard');
+    const fields = new RequestFields(undefined, types);
+    const times = assumptions.times.filter(({ asked }) => fields.find(asked).converts === undefined);
     const id = JSON.stringify([topicId, names, times.map(({ asked }) => asked), hasKeyRange]);
     const known = this.#kept.get(id);
     if (known !== undefined && known.untilMs > performance.now()) return known.hints;
@@ -76,7 +82,7 @@ export class SampledHints {
       hits: { hits: readonly { _source?: object }[] };
     };
     const hints = hintsFor(
-      assumptions,
+      { names, times, hasKeyRange },
       hits.hits.map(({ _source = {} }) => _source as Document),
     );
     if (this.#kept.size >= KEPT_MAX) this.#kept.clear();

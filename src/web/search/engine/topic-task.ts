@@ -2,6 +2,7 @@ import type { AnalyzerName } from '../../../config/index.ts';
 import { formerNames } from '../../../decoding/index.ts';
 import type { WebServices } from '../../api/index.ts';
 import type { SearchTask } from '../request/task.ts';
+import { topicTypes } from './topic-types.ts';
 
 /** The part of a task that is the same for all topics of a search. */
 export type SharedTask = Omit<SearchTask, 'topic' | 'analyzer'>;
@@ -17,5 +18,5 @@ export async function topicTask(
     known ?? host.ownNode.ask('analyzer', topic),
     formerNames(schemas, topic),
   ]);
-  return { ...task, topic, analyzer, formerNames: names };
+  return { ...task, topic, analyzer, formerNames: names, types: await topicTypes(host, topic, analyzer) };
 }

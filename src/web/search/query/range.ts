@@ -2,7 +2,7 @@ import { parseIsoTime } from '../../../base/index.ts';
 import { compareTexts, dateOf, type Leaf, nanosOf, numberOf } from '../../values/index.ts';
 import { type AddressRange, parseAddress, versionRange } from '../document/addresses.ts';
 import type { Place } from '../document/document.ts';
-import type { Field } from '../document/field.ts';
+import { type Field, forOrder } from '../document/field.ts';
 import { isWholeKey, longIn } from '../document/long-keys.ts';
 import { SearchError } from '../request/search-error.ts';
 import type { Interval } from '../table/narrowing.ts';
@@ -40,7 +40,8 @@ interface Limit {
  * Compares numbers, dates, IP addresses, and other text by its characters. With `.keyword`, all text is compared by its
  * characters.
  */
-export function rangeClause(field: Field, options: RangeOptions, { fields }: QueryContext): Clause {
+export function rangeClause(given: Field, options: RangeOptions, { fields }: QueryContext): Clause {
+  const field = forOrder(given);
   const min = options.min && limitOf(field, options.min, options, !options.min.isIncluded);
   const max = options.max && limitOf(field, options.max, options, options.max.isIncluded);
   const addresses = field.isContent && !field.isKeyword ? addressRange(min, max) : undefined;

@@ -73,7 +73,7 @@ export function parseHighlight(
         style.isAnyField ? !isKeyword || field.isKeyword : field.isKeyword === isKeyword && field.covers(name),
       );
       if (relevant.length === 0) return;
-      const label = isKeyword ? `${name}.keyword` : name;
+      const label = isKeyword && /(?:\.keyword|\*)$/.test(wanted.field.asked) ? `${name}.keyword` : name;
       const own = found.get(label) ?? { style, passages: [], length: 0 };
       found.set(label, own);
       const text = String(leaf);

@@ -80,8 +80,9 @@ export class Options {
       throw new SearchError(`[${this.#place}] supports no [${name}] but ${values.join(', ')}`);
   }
 
-  /** Refuses the options that were not read. */
-  end(): void {
+  /** Refuses the options that were not read, except `harmless`. */
+  end(...harmless: readonly string[]): void {
+    this.accept(...harmless);
     const [name] = this.#left;
     if (name !== undefined) throw new SearchError(`[${this.#place}] does not support [${name}]`);
   }

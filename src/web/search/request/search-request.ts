@@ -92,7 +92,7 @@ export function compileRequest(
     ...task
   }: Partial<SearchTask> = {},
 ): SearchRequest {
-  const names = new RequestFields(formerNames);
+  const names = new RequestFields(formerNames, task.types);
   const options = new Options(body ?? {}, 'search');
   const sort = parseSort(options.any('sort'), nowMs, names);
   const minScore = options.number('min_score') ?? 0;

@@ -3,7 +3,7 @@ import type { Description } from '../../store/index.ts';
 import { compareScalars, dateOf, isLeaf, type Leaf, nanosOf, numberOf, type Scalar } from '../../values/index.ts';
 import { compareAddresses } from '../document/addresses.ts';
 import type { Document, Place } from '../document/document.ts';
-import type { Field } from '../document/field.ts';
+import { type Field, forOrder } from '../document/field.ts';
 import type { RequestFields } from '../document/request-fields.ts';
 import { extremeOf } from '../table/bounds.ts';
 import type { Interval } from '../table/narrowing.ts';
@@ -73,7 +73,7 @@ function entriesOf(entry: unknown): [name: string, options: unknown][] {
 function sortKey(asked: string, options: Options, nowMs: number, fields: RequestFields): SortKey {
   if (asked === '_script' || asked === '_geo_distance') throw new SearchError(`[sort] does not support [${asked}]`);
   const isScore = asked === '_score';
-  const field = fields.find(asked === '_doc' || asked === '_shard_doc' ? '_offset' : asked);
+  const field = forOrder(fields.find(asked === '_doc' || asked === '_shard_doc' ? '_offset' : asked));
   const isDescending = (options.choice('order', ['asc', 'desc']) ?? (isScore ? 'desc' : 'asc')) === 'desc';
   const missing = options.any('missing') ?? '_last';
   const mode = options.choice('mode', MODES) ?? (isDescending ? 'max' : 'min');

@@ -1,5 +1,6 @@
 import type { AnalyzerName } from '../../../config/index.ts';
 import { type FormerNames, parseJson } from '../../../decoding/index.ts';
+import type { FieldTypes } from '../document/field-types.ts';
 import type { Statistics } from '../score/statistics.ts';
 import { SearchError } from './search-error.ts';
 
@@ -19,6 +20,7 @@ export interface SearchTask {
   /** The findings have the offsets of all matches. */
   readonly collectsPlaces?: boolean | undefined;
   readonly formerNames?: FormerNames;
+  readonly types?: FieldTypes;
   readonly analyzer: AnalyzerName;
   /** Absent in scrolls, which have no aggregations. */
   readonly aggregationBytesMax?: number;

@@ -1,17 +1,30 @@
 import type { FastifyInstance, FastifyReply } from 'fastify';
-import { EARLIEST, type KafkaClient, KafkaError, LATEST, offsetsAt, partitionKey } from '../../../client/index.ts';
+import {
+  EARLIEST,
+  type KafkaClient,
+  KafkaError,
+  LATEST,
+  offsetsAt,
+  type PartitionSize,
+  partitionKey,
+  partitionSizes,
+  type TopicPartition,
+} from '../../../client/index.ts';
 import { createTopicsApi } from '../../../protocol/generated/create-topics.ts';
 import type { MetadataResponseTopic } from '../../../protocol/generated/metadata.ts';
 import { ErrorCode } from '../../../protocol/index.ts';
+import { plannedTopic } from '../../ingest/index.ts';
 import type { IndexStatus } from '../../store/index.ts';
 import { chosenTopics } from '../engine/topics.ts';
-import { isObject, Options } from '../request/json-object.ts';
+import { Options } from '../request/json-object.ts';
 import { SearchError } from '../request/search-error.ts';
 import { ANSWERS } from './answer-schemas.ts';
 import { CAT_PARAMETERS, sendTable, sizeText } from './cat-table.ts';
 import { healthOf } from './health-routes.ts';
 import { invalidIndexName } from './refused-routes.ts';
 import { choiceIn } from './search-parameters.ts';
+import { addMapping } from './setup/install.ts';
+import { readPlan } from './setup/templates.ts';
 
 const TAGS = ['Search'];
 const CREATE_TIMEOUT_MS = 30_000;
@@ -25,13 +38,19 @@ export function catalogueRoutes(app: FastifyInstance, statusOf: (topic: string) 
   ): Promise<FastifyReply> => {
     const { kafka } = reply.request.services;
     const topics = await chosenTopics(kafka, expression, choiceIn(query));
-    const counts = await recordCounts(kafka, topics);
-    const all = topics.map((topic) => rowOf(topic, counts.get(topic.name!), statusOf(topic.name!), query));
+    const [counts, sizes] = await Promise.all([
+      recordCounts(kafka, topics),
+      partitionSizes(kafka, topics.flatMap(partitionsOf)),
+    ]);
+    const all = topics.map((topic) => {
+      const own = partitionsOf(topic).map((partition) => sizes.get(partitionKey(partition)));
+      return rowOf(topic, counts.get(topic.name!), own, statusOf(topic.name!), query);
+    });
     return sendTable(reply, all, query);
   };
   const catSchema = {
     tags: TAGS,
-    summary: 'Topics with the size and lag of their search index',
+    summary: 'Topics with their sizes, and the lag of their search index',
     response: ANSWERS.indices,
     querystring: {
       type: 'object',
@@ -68,18 +87,23 @@ export function catalogueRoutes(app: FastifyInstance, statusOf: (topic: string) 
       schema: { tags: TAGS, summary: 'Create a searchable topic', response: ANSWERS.created },
       config: { access: 'change', parameters: ['timeout', 'master_timeout', 'wait_for_active_shards'] },
     },
-    async ({ params: { topic }, body, services: { kafka } }) => {
+    async ({ params: { topic }, body, services }) => {
       // Such a name is a route of Elasticsearch, as in PUT /_mapping.
       if (topic.startsWith('_')) throw invalidIndexName(topic, "must not start with '_'");
       const options = new Options(body ?? {}, 'create index');
-      const settings = options.any('settings') ?? {};
+      const { mapping, partitions, replicas, policy, retentionMs } = readPlan(options);
       options.end();
-      const inner = isObject(settings) && isObject(settings['index']) ? settings['index'] : settings;
-      const own = new Options(inner, 'settings');
-      const numPartitions = own.integer('number_of_shards', 1, 10_000) ?? -1;
-      const replicas = own.integer('number_of_replicas', 0, 10);
-      own.end();
-      await createTopic(kafka, topic, numPartitions, replicas === undefined ? -1 : replicas + 1);
+      if ((policy ?? retentionMs) !== undefined)
+        throw new SearchError(
+          '[create index] does not support [lifecycle]: name it in a template, or set retention.ms',
+        );
+      const planned = await plannedTopic(services, topic);
+      const topicId = await createTopic(services.kafka, {
+        ...planned,
+        ...(partitions !== undefined && { partitions }),
+        ...(replicas !== undefined && { replicationFactor: replicas + 1 }),
+      });
+      await addMapping(services, topicId, mapping);
       return { acknowledged: true, shards_acknowledged: true, index: topic };
     },
   );
@@ -110,24 +134,27 @@ function resolveRoute(app: FastifyInstance): void {
   );
 }
 
+/** Returns the id of the topic. */
 async function createTopic(
   kafka: KafkaClient,
-  name: string,
-  numPartitions: number,
-  replicationFactor: number,
-): Promise<void> {
-  const configs = [{ name: 'searchable', value: 'true' }];
+  { name, partitions: numPartitions, replicationFactor, settings }: Awaited<ReturnType<typeof plannedTopic>>,
+): Promise<string> {
+  const configs = [{ name: 'searchable', value: 'true' }, ...settings.map(([name, value]) => ({ name, value }))];
   const request = {
     topics: [{ name, numPartitions, replicationFactor, assignments: [], configs }],
     timeoutMs: CREATE_TIMEOUT_MS,
   };
   const { topics } = await (await kafka.controller()).ask(createTopicsApi, request);
-  const { errorCode, errorMessage } = topics[0]!;
-  if (errorCode === ErrorCode.NONE) return;
+  const { errorCode, errorMessage, topicId } = topics[0]!;
+  if (errorCode === ErrorCode.NONE) return topicId;
   if (errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED) throw new KafkaError(errorCode, errorMessage);
   const isThere = errorCode === ErrorCode.TOPIC_ALREADY_EXISTS;
   const reason = errorMessage ?? `the topic ${name} cannot be created`;
   throw new SearchError(reason, isThere ? 'resource_already_exists_exception' : 'illegal_argument_exception');
+}
+
+function partitionsOf({ name, partitions }: MetadataResponseTopic): TopicPartition[] {
+  return partitions.map(({ partitionIndex }) => ({ topic: name!, partition: partitionIndex }));
 }
 
 /** Leaves out the topics with a partition that does not answer at once. */
@@ -135,9 +162,7 @@ async function recordCounts(
   kafka: KafkaClient,
   topics: readonly MetadataResponseTopic[],
 ): Promise<ReadonlyMap<string, number>> {
-  const partitions = topics.flatMap(({ name, partitions: all }) =>
-    all.map((each) => ({ topic: name!, partition: each.partitionIndex })),
-  );
+  const partitions = topics.flatMap(partitionsOf);
   const [starts, ends] = await Promise.all([
     offsetsAt(kafka, partitions, EARLIEST, { patienceMs: 500 }),
     offsetsAt(kafka, partitions, LATEST, { patienceMs: 500 }),
@@ -157,11 +182,21 @@ async function recordCounts(
 function rowOf(
   topic: MetadataResponseTopic,
   records: number | undefined,
+  sizes: readonly (PartitionSize | undefined)[],
   status: IndexStatus | undefined,
   query: Readonly<Record<string, string>>,
 ): Readonly<Record<string, string>> {
   const { partitions } = topic;
-  const size = sizeText(status?.sizeBytes ?? 0, query);
+  const sumOf = (part: 'sizeBytes' | 'indexSizeBytes' | 'remoteSizeBytes'): string => {
+    const known = sizes.flatMap((each) => each?.[part] ?? []);
+    return known.length < sizes.length
+      ? ''
+      : sizeText(
+          known.reduce((sum, bytes) => sum + bytes, 0),
+          query,
+        );
+  };
+  const size = sumOf('sizeBytes');
   return {
     health: healthOf(partitions),
     status: 'open',
@@ -173,6 +208,8 @@ function rowOf(
     'docs.deleted': '0',
     'store.size': size,
     'pri.store.size': size,
+    'index.size': sumOf('indexSizeBytes'),
+    'remote.size': sumOf('remoteSizeBytes'),
     searchable: String(status !== undefined),
     'index.lag': status === undefined ? '-' : String(status.lagRecords),
   };

@@ -6,6 +6,7 @@ import type { SearchEngine } from '../engine/engine.ts';
 import { SearchError } from '../request/search-error.ts';
 import { parseBody } from '../request/task.ts';
 import { ANSWERS } from './answer-schemas.ts';
+import { timeIn } from './bulk/bulk-lines.ts';
 import { IndexTargets } from './bulk/index-targets.ts';
 import { sendJson } from './elastic.ts';
 import { requestBody } from './search-parameters.ts';
@@ -102,12 +103,13 @@ async function append(request: Append, reply: FastifyReply, isDocument: boolean)
   if (text.trim() === '' || parseBody(text) === null) throw new SearchError('a document must be JSON');
   const target = await new IndexTargets(reply).open(params.topic);
   if (target instanceof Error) throw target;
-  const { delivery, headers } = target;
+  const { delivery, headers, timeOf } = target;
   const { topic } = delivery;
   const key = query.routing === undefined ? null : Buffer.from(query.routing);
   // A daily topic needs the day of each record.
   const isMarked = isDocument || topic !== params.topic;
-  delivery.add({ key, value: Buffer.from(text), headers: isMarked ? headers : [], timestamp: Date.now() });
+  const value = Buffer.from(text);
+  delivery.add({ key, value, headers: isMarked ? headers : [], timestamp: timeOf(timeIn(value)) });
   const outcome = (await delivery.send())[0]!;
   if (outcome instanceof Error) throw outcome;
   return reply.code(201).send({

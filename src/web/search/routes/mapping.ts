@@ -1,5 +1,7 @@
 import type { WebServices } from '../../api/index.ts';
 import { isText } from '../../values/index.ts';
+import { type FieldTypes, typeOf } from '../document/field-types.ts';
+import { topicTypes } from '../engine/topic-types.ts';
 import { isObject } from '../request/json-object.ts';
 
 /** Newest records of a topic whose fields are described. */
@@ -44,8 +46,18 @@ export async function mappingOf(
   const budget = { left: FIELDS_MAX };
   for (const { _source } of hits.hits) describe(mapping, _source, budget);
   const analyzer = await services.host.ownNode.ask('analyzer', topic);
+  declareTypes(mapping.properties!['value'] ?? {}, '', await topicTypes(services.host, topic, analyzer));
   if (analyzer !== 'standard') nameAnalyzer(mapping, analyzer);
   return mapping;
+}
+
+function declareTypes({ properties = {} }: Mapping, prefix: string, types: FieldTypes): void {
+  for (const [name, own] of Object.entries(properties)) {
+    const kind = own.type === undefined ? undefined : typeOf(types, prefix + name)?.kind;
+    if (kind === 'time') own.type = 'date';
+    else if (kind === 'keyword' && own.type === 'text') own.type = kind;
+    declareTypes(own, `${prefix}${name}.`, types);
+  }
 }
 
 function nameAnalyzer(mapping: Mapping, analyzer: string): void {
@@ -75,15 +87,15 @@ function describe(mapping: Mapping, value: unknown, budget: { left: number }): v
       }
       describe(mapping.properties[name]!, each, budget);
     }
-  } else if (mapping.properties === undefined && (mapping.type === undefined || typeOf(value) !== mapping.type)) {
+  } else if (mapping.properties === undefined && (mapping.type === undefined || valueType(value) !== mapping.type)) {
     const areNumbers = typeof value === 'number' && (mapping.type === 'long' || mapping.type === 'double');
-    const type = mapping.type === undefined ? typeOf(value) : areNumbers ? 'double' : 'text';
+    const type = mapping.type === undefined ? valueType(value) : areNumbers ? 'double' : 'text';
     mapping.type = type;
     if (type === 'text') mapping.fields = { keyword: { type: 'keyword' } };
   }
 }
 
-function typeOf(value: unknown): string {
+function valueType(value: unknown): string {
   if (typeof value === 'boolean') return 'boolean';
   if (typeof value === 'number') return Number.isInteger(value) ? 'long' : 'double';
   return isText(String(value)) ? 'text' : 'date';

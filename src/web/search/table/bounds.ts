@@ -9,14 +9,15 @@ export function extremeOf({ shape }: Description, field: Field, isLargest: boole
   const ofChunk = (chunk: Chunk | undefined): number | undefined => (isLargest ? chunk?.max : chunk?.min);
   const ofPlace = (place: string): number | undefined => ofChunk(shapeAt(shape, [`_${place}`])?.columns.integer);
   if (field.place !== undefined) return ofPlace(field.place);
-  if (!field.isContent && !field.isTime) return undefined;
-  const { name, isKeyword } = field.isTime ? OWN_EVENT_TIME : field;
+  const isEventTime = field.isTime && !field.isContent;
+  if ((!field.isContent && !isEventTime) || field.converts !== undefined) return undefined;
+  const { name, isKeyword } = isEventTime ? OWN_EVENT_TIME : field;
   let own: Shape<Chunk> | undefined = shape;
   for (const part of name.split('.')) {
     if (own?.gap !== undefined || own?.hasDots || own?.item !== undefined) return undefined;
     own = own && shapeAt(own, [part]);
   }
-  if (own === undefined) return field.isTime ? ofPlace('timestamp') : undefined;
+  if (own === undefined) return isEventTime ? ofPlace('timestamp') : undefined;
   if (own.gap !== undefined || own.item !== undefined || /[*[]/.test(name)) return undefined;
   const { integer, double, string, micros, nanos: _, ...others } = own.columns;
   if (Object.keys(others).length > 0 || (string !== undefined && (micros === undefined || isKeyword))) return undefined;
@@ -24,7 +25,7 @@ export function extremeOf({ shape }: Description, field: Field, isLargest: boole
   // A time can have digits below its millisecond.
   if (micros !== undefined) extremes.push(Math.floor(ofChunk(micros)! / 1_000) + Number(isLargest));
   // Rows without a time of their own have that of their record.
-  if (field.isTime && (micros ?? integer)?.values !== shapeAt(shape, ['_offset'])?.columns.integer?.values)
+  if (isEventTime && (micros ?? integer)?.values !== shapeAt(shape, ['_offset'])?.columns.integer?.values)
     extremes.push(ofPlace('timestamp'));
   if (extremes.length === 0 || extremes.includes(undefined)) return undefined;
   return (isLargest ? Math.max : Math.min)(...(extremes as number[]));

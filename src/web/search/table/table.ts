@@ -149,9 +149,9 @@ export class Table implements StoredLeaves, VectorOwner {
       yield [this.document(row), this.addLeaves('_undecoded', row, [])[0] as string];
   }
 
-  lacks(field: Pick<Field, 'name' | 'covers'>): boolean {
+  lacks(field: Pick<Field, 'name' | 'covers' | 'converts'>): boolean {
     if (this.#gaps.length === 0) return false;
-    const own = field.name === '@timestamp' ? OWN_EVENT_TIME : field;
+    const own = field.converts ?? (field.name === '@timestamp' ? OWN_EVENT_TIME : field);
     return namesOf(own.name).some((full) => {
       const isIn = (name: string): boolean => `${full}.`.startsWith(`${name}.`);
       return this.#gaps.some(
@@ -199,7 +199,7 @@ export class Table implements StoredLeaves, VectorOwner {
   readonly #findVectors = (field: Field): readonly Vector[] | undefined => {
     if (field.isContent) return this.names(field).flatMap((name) => this.#vectors.get(name)!);
     if (field.place !== undefined) return field.place === 'topic' ? undefined : [this.#own(`_${field.place}`)];
-    if (!field.isTime) return undefined;
+    if (!field.isTime || field.converts !== undefined) return undefined;
     const [own, ...others] = this.names(OWN_EVENT_TIME).flatMap((name) => this.#vectors.get(name)!);
     if (own === undefined) return [this.#own('_timestamp')];
     return others.length === 0 ? own.inEachRow() : undefined;

@@ -1,5 +1,7 @@
+import assert from 'node:assert/strict';
 import { silentLogger } from '../../../../src/base/index.ts';
-import { Chronik, type ChronikOptions } from '../../../../src/server/index.ts';
+import { Chronik, type ChronikOptions, startServer } from '../../../../src/server/index.ts';
+import { serverOptions } from '../../../../src/server/options.ts';
 import type { LocalNode, MakeWebModule, NodeFacts, NodeQuestions, WebServices } from '../../../../src/web/api/index.ts';
 import { createServices, WebServer } from '../../../../src/web/host/index.ts';
 
@@ -11,6 +13,8 @@ const USUAL_ANSWERS = {
   emptiedGroups: () => [],
   analyzer: () => 'standard',
   timeFields: () => [],
+  setups: () => null,
+  topicTimes: () => [],
   unsearchableTopics: (topics: string[]) => topics,
 };
 
@@ -26,6 +30,8 @@ export interface TestWeb extends AsyncDisposable {
     options?: { method?: string; body?: unknown; headers?: Record<string, string> },
   ): Promise<Answer>;
 }
+
+export type ServedWeb = Omit<TestWeb, 'chronik'>;
 
 export interface Answer {
   readonly status: number;
@@ -73,11 +79,35 @@ export async function startWeb(
       return answer(question as never);
     },
   };
+  return { chronik, ...(await serve(node, modules, () => chronik.stop())) };
+}
+
+/** As `startWeb`, but the server itself answers the questions of the web process. */
+export async function startAnsweredWeb(
+  modules: readonly MakeWebModule[],
+  options: ChronikOptions = {},
+): Promise<ServedWeb> {
+  const server = await startServer(serverOptions(options), {
+    logger: silentLogger,
+    inMemory: true,
+    onFatal: assert.fail,
+  });
+  await server.createTopics(options.topics ?? []);
+  const { nodeId, clusterId } = server;
+  const kafka = { host: '127.0.0.1', port: server.kafka.port };
+  const facts = { ...lonelyServices().host.facts, nodeId, clusterId, kafka };
+  return serve({ facts, ask: async (name, question) => server.answers[name](question) }, modules, () => server.stop());
+}
+
+async function serve(
+  node: LocalNode,
+  modules: readonly MakeWebModule[],
+  stop: () => Promise<void>,
+): Promise<ServedWeb> {
   const services = createServices(node, silentLogger);
   const web = await WebServer.create(services, modules);
   const url = await web.app.listen({ host: '127.0.0.1', port: 0 });
   return {
-    chronik,
     services,
     url,
     async request(path, { method = 'GET', body, headers = {} } = {}) {
@@ -93,7 +123,7 @@ export async function startWeb(
     async [Symbol.asyncDispose]() {
       await web.close();
       services.kafka.close();
-      await chronik.stop();
+      await stop();
     },
   };
 }

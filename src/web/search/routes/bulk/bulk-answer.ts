@@ -16,6 +16,7 @@ export interface ItemResult {
 const SHORT_PATHS = new Map([
   ['errors', false],
   ['errors,items.*.error,items.*.status', true],
+  ['errors,items.*.error,items.*.status,items.*.failure_store', true],
 ]);
 
 /**

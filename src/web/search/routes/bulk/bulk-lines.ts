@@ -17,6 +17,8 @@ export interface Action {
 export interface BulkItem {
   readonly action: Action;
   readonly document: Buffer | SearchError;
+  /** The document's `@timestamp`. */
+  readonly time?: unknown;
 }
 
 const [LF, SPACE] = [0x0a, 0x20];
@@ -24,8 +26,13 @@ const [LF, SPACE] = [0x0a, 0x20];
 const ACTION_BYTES_MAX = 16 * 1024;
 const ACTION_START = /^\{\s*"(index|create|update|delete)"\s*:/;
 const ACTION_START_BYTES = 32;
-/** Types are gone since Elasticsearch 8, and the others concern mappings or updates, which topics do not have. */
-const WITHOUT_MEANING = new Set(['_type', 'dynamic_templates', 'require_data_stream', 'retry_on_conflict']);
+/** Types are gone since Elasticsearch 8. The others concern rollovers, updates, and the mappings of metrics. */
+const WITHOUT_MEANING = new Set([
+  ...['_type', 'require_data_stream', 'require_alias', 'retry_on_conflict', '_source'],
+  ...['dynamic_templates', 'dynamic_template_params'],
+]);
+const TIME_FIELD = '@timestamp';
+const ONLY_TIME = new Projection([[TIME_FIELD]]);
 
 export const NO_ACTION: Action = {
   name: 'index',
@@ -40,10 +47,10 @@ export function* bulkItems(body: Buffer): Generator<BulkItem, void> {
     if (known?.line.equals(line) !== true) known = { line, action: readAction(line) };
     const { action } = known;
     const number = lines.number;
-    const document = action.refusal ?? readDocument(lines);
-    if (document instanceof SearchError) lines.skipToAction();
-    const located = document === action.refusal ? refusal(`line ${number}: ${action.refusal.message}`) : document;
-    yield { action, document: located };
+    const item =
+      action.refusal === undefined ? readItem(action, lines) : refusal(`line ${number}: ${action.refusal.message}`);
+    if (item instanceof SearchError) lines.skipToAction();
+    yield item instanceof SearchError ? { action, document: item } : item;
   }
 }
 
@@ -95,7 +102,8 @@ function readAction(line: Buffer): Action {
   if (name === 'update' || name === 'delete')
     return refused(`[${name}] is not supported, because records never change: send the whole document with [index]`);
   const parsed = line.length > ACTION_BYTES_MAX ? undefined : parsedLine(line);
-  const options = isObject(parsed) && Object.keys(parsed).length === 1 ? parsed[name] : undefined;
+  // Elasticsearch 8 ignores what follows the action in its line, such as winston's count of attempts.
+  const options = isObject(parsed) ? parsed[name] : undefined;
   if (!isObject(options)) return refused(`the action is malformed: write it as {"${name}":{"_index":"logs"}}`);
   const { _index: index, _id: id, routing, pipeline, ...others } = options;
   for (const [option, value] of Object.entries(others))
@@ -111,24 +119,27 @@ function textOf(value: unknown): string | undefined {
   return value === undefined || value === null || value === '' ? undefined : String(value);
 }
 
-function readDocument(lines: Lines): Buffer | SearchError {
+function readItem(action: Action, lines: Lines): BulkItem | SearchError {
   const before = lines.number;
   const line = lines.next();
   const isMissing = line === undefined || (lines.number > before + 1 && actionName(line) !== undefined);
   if (isMissing && line !== undefined) lines.repeat(line);
   if (isMissing) return refusal(`line ${before}: the action has no document in the next line`);
-  const problem = documentProblem(line);
-  return problem === undefined
-    ? line
-    : new SearchError(`line ${lines.number}: ${problem}`, 'document_parsing_exception');
+  const fields = timeFieldOf(line);
+  if (isObject(fields) && !(fields instanceof Error)) return { action, document: line, time: fields[TIME_FIELD] };
+  const problem = fields instanceof Error ? fields.message : 'a document must be a JSON object';
+  return new SearchError(`line ${lines.number}: ${problem}`, 'document_parsing_exception');
 }
 
-function documentProblem(line: Buffer): string | undefined {
-  // This checks the usual document without building its values.
-  if (projectJson(line, Projection.NOTHING) !== undefined) return undefined;
-  const parsed = parsedLine(line);
-  if (parsed instanceof Error) return parsed.message;
-  return isObject(parsed) ? undefined : 'a document must be a JSON object';
+/** The `@timestamp` of a JSON text. */
+export function timeIn(document: Buffer): unknown {
+  const fields = timeFieldOf(document);
+  return isObject(fields) ? fields[TIME_FIELD] : undefined;
+}
+
+/** Checks the usual document without building its other values. */
+function timeFieldOf(line: Buffer): unknown {
+  return projectJson(line, ONLY_TIME) ?? parsedLine(line);
 }
 
 function parsedLine(line: Buffer): unknown {

@@ -1,15 +1,16 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { KafkaError } from '../../../../client/index.ts';
 import type { SentRecord } from '../../../../json-records/index.ts';
+import { ErrorCode } from '../../../../protocol/index.ts';
 import { requestUtf8 } from '../../../api/index.ts';
 import { BODY_BYTES_MAX, type Delivery, finalRefusal, Turns } from '../../../ingest/index.ts';
 import { SearchError } from '../../request/search-error.ts';
 import { ANSWERS } from '../answer-schemas.ts';
 import { sendJson } from '../elastic.ts';
-import { warnOfNoEffect } from '../setup-routes.ts';
 import { answerWriter, type ItemResult } from './bulk-answer.ts';
-import { type Action, bulkItems, NO_ACTION } from './bulk-lines.ts';
+import { type Action, bulkItems, NO_ACTION, timeIn } from './bulk-lines.ts';
 import { IndexTargets } from './index-targets.ts';
+import { RequestPipelines } from './request-pipelines.ts';
 
 type Request = FastifyRequest<{
   Params: { topic?: string };
@@ -29,10 +30,22 @@ interface Item {
 const ITEM_BYTES = 256;
 /** A refused item has an error with its stack, and a longer answer. */
 const REFUSED_ITEM_BYTES = 2_048;
-/** Pipelines that one answer warns of. */
-const PIPELINES_MAX = 10;
-/** Records are found as soon as they are committed, and the answer waits for that. */
-const WITHOUT_MEANING = ['refresh', 'timeout', 'wait_for_active_shards', 'require_data_stream'];
+/**
+ * Records are found as soon as they are committed, and the answer waits for that. A topic serves as a data stream or an
+ * alias, since it needs no rollover. Errors never quote a document, and only updates return one.
+ */
+const WITHOUT_MEANING = [
+  ...[
+    'refresh',
+    'timeout',
+    'wait_for_active_shards',
+    'require_data_stream',
+    'require_alias',
+    'include_source_on_error',
+  ],
+  ...['_source', '_source_includes', '_source_excludes', 'type'],
+];
+const { TOPIC_AUTHORIZATION_FAILED, UNKNOWN_TOPIC_OR_PARTITION } = ErrorCode;
 
 /** Elasticsearch's `_bulk`. Needs a scope of its own, because it takes all bodies as bytes. */
 export async function bulkRoutes(app: FastifyInstance): Promise<void> {
@@ -58,7 +71,7 @@ export async function bulkRoutes(app: FastifyInstance): Promise<void> {
           properties: {
             filter_path: { type: 'string', description: 'The parts of the answer to keep, such as errors' },
             routing: { type: 'string', description: 'Key of the documents that have no _id' },
-            pipeline: { type: 'string', description: 'Has no effect, and causes a warning' },
+            pipeline: { type: 'string', description: 'The ingest pipeline of the documents that name none' },
           },
         },
       },
@@ -71,33 +84,35 @@ async function bulk(request: Request, reply: FastifyReply): Promise<FastifyReply
   const startMs = performance.now();
   const write = answerWriter(request.query.filter_path);
   const targets = new IndexTargets(reply);
-  const items = await request.keepMemory(collect(request, targets));
+  const pipelines = new RequestPipelines(reply);
+  const items = await request.keepMemory(collect(request, targets, pipelines));
   const results = await send(items, targets.deliveries);
-  const pipelines = new Set([request.query.pipeline]);
-  for (const { action } of items) if (pipelines.size <= PIPELINES_MAX) pipelines.add(action.pipeline);
-  const warnings = [...pipelines].flatMap((name) =>
-    name === undefined || name === '' || name === '_none' ? [] : warnOfNoEffect(reply, 'pipeline', name),
-  );
-  return sendJson(reply, write(results, performance.now() - startMs, warnings));
+  return sendJson(reply, write(results, performance.now() - startMs, pipelines.warnings));
 }
 
-async function collect({ body, params, query, reserveMemory }: Request, targets: IndexTargets): Promise<Item[]> {
+async function collect(
+  { body, params, query, reserveMemory }: Request,
+  targets: IndexTargets,
+  pipelines: RequestPipelines,
+): Promise<Item[]> {
   const items: Item[] = [];
-  const timestamp = Date.now();
   const turns = new Turns();
-  for (const { action, document } of bulkItems(body ?? Buffer.alloc(0))) {
+  for (const { action, document, time } of bulkItems(body ?? Buffer.alloc(0))) {
     const index = action.index ?? params.topic ?? '';
-    const target = document instanceof Error ? document : (targets.known(index) ?? (await targets.open(index)));
+    const pipeline = action.pipeline ?? (query.pipeline || '_none');
+    const value =
+      pipeline === '_none' || document instanceof Error ? document : await pipelines.run(pipeline, document);
+    const target = value instanceof Error ? value : (targets.known(index) ?? (await targets.open(index)));
     reserveMemory(target instanceof Error ? REFUSED_ITEM_BYTES : ITEM_BYTES);
     if (target instanceof Error) items.push({ action, index, to: target, position: 0 });
     else {
-      const { delivery, headers } = target;
+      const { delivery, headers, timeOf } = target;
       const key = action.id ?? action.routing ?? query.routing;
       const record = {
         key: key === undefined ? null : Buffer.from(key),
-        value: document as Buffer,
+        value: value as Buffer,
         headers,
-        timestamp,
+        timestamp: timeOf(value === document ? time : timeIn(value as Buffer)),
       };
       items.push({ action, index: delivery.topic, to: delivery, position: delivery.add(record) });
     }
@@ -114,7 +129,11 @@ async function send(items: readonly Item[], deliveries: readonly Delivery[]): Pr
   await Promise.all(deliveries.map(async (each) => sent.set(each, await each.send().catch(finalRefusal))));
   const resultOf = ({ to }: Item) => sent.get(to) ?? (to as Error);
   // Shippers drop refused items, but repeat a refused request. So nothing is lost while a right or a topic is missing.
-  const refusal = items.map(resultOf).find((result) => result instanceof KafkaError);
+  const refusal = items
+    .map(resultOf)
+    .find(
+      (result) => result instanceof KafkaError && result.is(TOPIC_AUTHORIZATION_FAILED, UNKNOWN_TOPIC_OR_PARTITION),
+    );
   if (refusal !== undefined && items.every((item) => resultOf(item) instanceof Error)) throw refusal;
   return items.map((item) => {
     const result = resultOf(item);

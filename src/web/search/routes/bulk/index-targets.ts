@@ -3,7 +3,10 @@ import { HttpError } from '../../../../base/index.ts';
 import type { KafkaError } from '../../../../client/index.ts';
 import type { RecordInput } from '../../../../protocol/index.ts';
 import { Delivery, finalRefusal } from '../../../ingest/index.ts';
+import { dateOf, epochTime } from '../../../values/index.ts';
+import { typeOf } from '../../document/field-types.ts';
 import { dailyName, existingNames } from '../../engine/daily-names.ts';
+import { topicTypes } from '../../engine/topic-types.ts';
 import { SearchError } from '../../request/search-error.ts';
 import { DOCUMENT_HEADER } from '../../request/source-filter.ts';
 import { invalidIndexName } from '../refused-routes.ts';
@@ -15,6 +18,8 @@ const NAMES_MAX = 1_000;
 export interface Target {
   readonly delivery: Delivery;
   readonly headers: RecordInput['headers'];
+  /** The timestamp of a record whose document has this `@timestamp`. */
+  timeOf(given: unknown): number;
 }
 
 /** Finds the topics for the index names of one request. */
@@ -52,7 +57,14 @@ export class IndexTargets {
       this.#byTopic.get(topic) ?? (await Delivery.open(this.#reply, topic, expectedBytes).catch(finalRefusal));
     this.#byTopic.set(topic, delivery);
     if (delivery instanceof Error) return delivery;
-    return { delivery, headers: [{ key: DOCUMENT_HEADER, value: Buffer.from(day) }] };
+    const types = await topicTypes(this.#reply.request.services.host, topic, 'logs');
+    const type = typeOf(types, '@timestamp');
+    const unit = type?.kind === 'time' ? type.unit : 'ms';
+    const timeOf = (given: unknown): number => {
+      const ms = (typeof given === 'string' ? dateOf(given) : undefined) ?? epochTime(given, unit)?.ms;
+      return delivery.times.timestampOf(ms);
+    };
+    return { delivery, headers: [{ key: DOCUMENT_HEADER, value: Buffer.from(day) }], timeOf };
   }
 }
 

@@ -1,0 +1,25 @@
+/** How long a topic keeps records, and which timestamps it takes. */
+export interface TopicTimes {
+  readonly topic: string;
+  readonly topicId: string;
+  /** -1: records are not deleted by age. */
+  readonly retentionMs: number;
+  readonly beforeMsMax: number;
+  readonly afterMsMax: number;
+}
+
+/** What shippers install: templates, pipelines and policies. The node stores them in the metadata as opaque texts. */
+export interface SetupQuestions {
+  /** Takes the version that the caller has; null if that is still the current one. */
+  readonly setups: {
+    readonly parameter: number;
+    readonly answer: { readonly version: number; readonly texts: readonly (readonly [string, string])[] } | null;
+  };
+  /** Sets or deletes texts by key, and resolves when this node has applied the change. */
+  readonly changeSetups: {
+    readonly parameter: readonly (readonly [key: string, text: string | null])[];
+    readonly answer: null;
+  };
+  /** Of the topics that match one of these names or patterns. A shipper rarely has the right to describe settings. */
+  readonly topicTimes: { readonly parameter: readonly string[]; readonly answer: readonly TopicTimes[] };
+}

@@ -1,0 +1,30 @@
+import type { TopicTimes, WebHost } from '../api/index.ts';
+
+/** Room for the way to the broker. */
+const DELAY_MS = 60_000;
+/** Retention keeps a segment, and all after it, until its newest timestamp has expired. */
+const AHEAD_MS_MAX = 3_600_000;
+/** 1973. A smaller number is a time in seconds, or stands for none. */
+const FIRST_MS = 1e11;
+
+/** Chooses the timestamps of the log lines that one request has for a topic. */
+export class RecordTimes {
+  readonly arrivalMs = Date.now();
+  readonly #fromMs: number;
+  readonly #toMs: number;
+
+  private constructor({ retentionMs = -1, beforeMsMax = 0, afterMsMax = 0 }: Partial<TopicTimes> = {}) {
+    const ageMsMax = retentionMs < 0 ? beforeMsMax : Math.min(retentionMs, beforeMsMax);
+    this.#fromMs = Math.max(FIRST_MS, this.arrivalMs - ageMsMax + DELAY_MS);
+    this.#toMs = this.arrivalMs + Math.min(afterMsMax, AHEAD_MS_MAX);
+  }
+
+  static async of({ ownNode }: WebHost, topic: string): Promise<RecordTimes> {
+    return new RecordTimes((await ownNode.ask('topicTimes', [topic]))[0]);
+  }
+
+  /** The line's own time, or that of its arrival if the topic would refuse the record, or delete it at once or too late. */
+  timestampOf(ownMs: number | undefined): number {
+    return ownMs !== undefined && ownMs >= this.#fromMs && ownMs <= this.#toMs ? Math.floor(ownMs) : this.arrivalMs;
+  }
+}

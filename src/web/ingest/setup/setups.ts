@@ -1,0 +1,64 @@
+import { namePattern } from '../../../base/index.ts';
+import type { Mapping, Setup, SetupKind, Template, TopicPlan } from './types.ts';
+
+type TemplateSetup = Setup<'index_template' | 'template'>;
+
+/** The templates, pipelines and policies of the cluster at one moment. */
+export class Setups {
+  readonly all: readonly Setup[];
+  readonly #byKey: ReadonlyMap<string, Setup>;
+  /** From the lowest priority to the highest. */
+  readonly templates: readonly TemplateSetup[];
+
+  constructor(all: readonly Setup[]) {
+    this.all = all;
+    this.#byKey = new Map(all.map((setup) => [keyOf(setup), setup]));
+    this.templates = all
+      .filter((each): each is TemplateSetup => each.kind === 'index_template' || each.kind === 'template')
+      .sort((a, b) => a.content.priority - b.content.priority);
+  }
+
+  /** The one that `user` means by this name: an administrator's, or else the user's own. */
+  find<Kind extends SetupKind>(kind: Kind, name: string, user: string | null): Setup<Kind> | undefined {
+    const get = (owner: string | null) => this.#byKey.get(keyOf({ kind, name, owner }));
+    return (get(null) ?? get(user)) as Setup<Kind> | undefined;
+  }
+
+  /** The state after `setup` is stored. */
+  with(setup: Setup): Setups {
+    return new Setups([...this.all.filter((each) => keyOf(each) !== keyOf(setup)), setup]);
+  }
+
+  /** As in Elasticsearch, the index template with the highest priority applies, or else all legacy templates do. */
+  templatesOf(topic: string): readonly TemplateSetup[] {
+    const matching = this.templates.filter(({ content }) => content.patterns.some((each) => namePattern(each)(topic)));
+    const best = matching.findLast(({ kind }) => kind === 'index_template');
+    return best === undefined ? matching : [best];
+  }
+
+  /** Later parts override earlier ones. */
+  planOf(templates: readonly TemplateSetup[]): TopicPlan {
+    const parts = templates.flatMap(({ content, owner }) =>
+      [
+        ...content.components.flatMap((name) => this.find('component_template', name, owner)?.content ?? []),
+        content,
+      ].map((part) => this.#withRetention(part, owner)),
+    );
+    return Object.assign({}, ...parts, { mapping: joinMappings(parts.map(({ mapping }) => mapping)) });
+  }
+
+  #withRetention(part: Template, owner: string | null): Template {
+    const policy = part.policy === undefined ? undefined : this.find('policy', part.policy, owner);
+    return policy === undefined ? part : { ...part, retentionMs: policy.content.retentionMs };
+  }
+}
+
+/** Later mappings override earlier ones. */
+export function joinMappings(mappings: readonly Mapping[]): Mapping {
+  const byName = new Map(mappings.flatMap(({ fields }) => fields.map((field) => [field[0], field] as const)));
+  return { fields: [...byName.values()], rules: mappings.toReversed().flatMap(({ rules }) => rules) };
+}
+
+export function keyOf({ kind, name, owner }: Omit<Setup, 'content'>): string {
+  return `${kind}/${encodeURIComponent(name)}${owner === null ? '' : `/${owner}`}`;
+}
