@@ -27,6 +27,7 @@ test('ACLs and the audit see the address of a user of the web ports, on each cor
       'listener.name.sasl_plaintext.plain.sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required user_eve="secret";',
       'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer',
       'super.users=User:ANONYMOUS',
+      'sql.niceness=0',
       `postgres.port=${postgres}`,
     ];
     const file = join(folder, 'server.properties');
@@ -92,6 +93,15 @@ test('ACLs and the audit see the address of a user of the web ports, on each cor
       const bulk = await http(from, `/${topic}/_bulk`, '{"index":{}}\n{"text":"eve"}\n');
       assert.equal(bulk.body.includes('"status":201'), isAllowed, bulk.body);
     }
+    await admin(`${allow} --topic otel-logs --host ${NODE}`);
+    await admin('topic create otel-logs');
+    const logs = JSON.stringify({ resourceLogs: [{ scopeLogs: [{ logRecords: [{ body: { stringValue: 'a' } }] }] }] });
+    assert.equal((await http(NODE, '/v1/logs', logs)).status, 200);
+    assert.equal((await http(AWAY, '/v1/logs', logs)).status, 403);
+    await admin(`${allow} --topic _schemas --host ${NODE}`);
+    const schema = JSON.stringify({ schema: '"string"' });
+    assert.equal((await http(NODE, '/subjects/here-value/versions', schema)).status, 200);
+    assert.equal((await http(AWAY, '/subjects/other-value/versions', schema)).status, 403);
     assert.equal((await http(NODE, '/_api/overview')).status, 200);
     assert.equal((await http(AWAY, '/_api/overview')).status, 403);
 

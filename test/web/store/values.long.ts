@@ -62,6 +62,8 @@ test('days, times of access logs and the other notations of search are dates in 
   const notations = [
     ['2026-02-27', '2026-02-27 00:00:00'],
     ['28/Feb/2026:23:59:59.5 -0100', '2026-03-01 00:59:59.5'],
+    ['01/Mar/2026:01:00:00 -0330', '2026-03-01 04:30:00'],
+    ['01/Mar/2026:12:00:00 +0545', '2026-03-01 06:15:00'],
     ['2026/03/02', '2026-03-02 00:00:00'],
     ['2026/03/03 04:05:06', '2026-03-03 04:05:06'],
     ['2026-03-04T05', '2026-03-04 05:00:00'],
@@ -85,7 +87,12 @@ test('days, times of access logs and the other notations of search are dates in 
   }
   const types = "select concat_ws(' ', typeof(min(day)), typeof(min(either)), typeof(min(odd))) from notations";
   assert.deepEqual(await column(types), ['DATE DATE VARCHAR']);
-  assert.deepEqual(await column("select count(*) from notations where either > date '2026-12-01'"), ['4']);
+  assert.deepEqual(await column("select count(*) from notations where either > date '2026-12-01'"), ['5']);
+  const texts =
+    "select distinct concat_ws(' ', substr(day, 1, 7), left(day, 4), length(day), day || '!') from notations";
+  assert.deepEqual(await column(`${texts} where day like '2026-%' and day = '2026-12-01'`), [
+    '2026-12 2026 10 2026-12-01!',
+  ]);
   assert.deepEqual(await column("select _offset from notations where seen like '%/Feb/%'"), ['1']);
 });
 
@@ -115,6 +122,8 @@ test('numbers are times in SQL if time.fields names their unit, or the Collector
     '247500000',
     '248000001',
   ]);
+  const later = 'select _offset from units where "@timestamp" > request.start order by 1';
+  assert.deepEqual(await column(later, ',"time_zone":"Europe/Berlin"'), ['0', '2']);
   assert.deepEqual(await column('select typeof(max(plain)) from units'), ['BIGINT']);
   await store.send('units', [json(at(1e18, 0, '1799508490249.0'))]);
   await store.covers('units');

@@ -1,6 +1,6 @@
 import { clockPattern, ZONE_PATTERN } from '../../../base/index.ts';
 import { NUMBER_PATTERN } from '../../../decoding/index.ts';
-import { TIME_TEXTS_SQL } from './time-texts.ts';
+import { TIME_NANOS_SQL, TIME_TEXTS_SQL } from './time-texts.ts';
 import { INSTANT_MACRO, UTC_SQL } from './zone.ts';
 
 /**
@@ -95,6 +95,7 @@ ${times('timestamp', String.raw`\d{1,6}0{0,3}`, 'timestamp')}
 ${times('cut_timestamp', String.raw`\d{1,9}`, 'timestamp')}
 ${times('timestamp_ns', String.raw`\d{1,9}`, 'timestamp_ns')}
 ${TIME_TEXTS_SQL}
+${TIME_NANOS_SQL}
 ${ADDRESSES}
 create macro decode_utf8(x) as case when typeof(x) = 'BLOB' then try(decode(x::blob)) else x::varchar end;
 create macro decode_base64(x) as try(from_base64(x));

@@ -24,3 +24,13 @@ create macro chronik_epoch_text(t, digits) as case when regexp_full_match(t, '${
     [try_cast(regexp_replace(try_cast(t as decimal(38, 17))::varchar, '\\.(\\d{' || digits || '}).*', '\\1') as hugeint)],
     lambda nanos: chronik_nanos_text(nanos))[1], '')
   else chronik_time_text(t) end;`;
+
+/** Nanoseconds since 1970 of the most common values, several times faster than by their text. NULL for any other. */
+export const TIME_NANOS_SQL = String.raw`
+create macro chronik_log_nanos(t) as
+  case when regexp_full_match(t, '\d\d/[A-Z][a-z]{2}/2[01]\d\d:[0-2]\d:[0-5]\d:[0-5]\d [+-](?:0\d|1[0-4])[0-5]\d')
+  then 1000 * epoch_us(try_strptime(t[:20], '%d/%b/%Y:%H:%M:%S'))
+    - 60000000000 * (t[22:]::bigint - 40 * (t[22:]::bigint // 100)) end;
+create macro chronik_epoch_nanos(t, digits) as
+  case when regexp_full_match(t, '[1-8]\d{0,' || (18 - digits) || '}(?:\.\d{1,30})?')
+  then (split_part(t, '.', 1) || left(split_part(t, '.', 2) || '000000000', digits))::bigint end;`;

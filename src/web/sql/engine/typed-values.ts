@@ -1,6 +1,7 @@
 import { UNIT_DIGITS } from '../../values/index.ts';
 import { COLUMNS_MAX, WIDEN_MACRO } from '../duck/functions.ts';
-import { type FieldPath, type FieldType, isNumeral, type StructType } from '../types/field-type.ts';
+import { INSTANT_MACRO } from '../duck/zone.ts';
+import { type FieldPath, type FieldType, isNumeral, type StructType, type TimestampType } from '../types/field-type.ts';
 
 export function identifier(name: string): string {
   return `"${name.replaceAll('"', '""')}"`;
@@ -138,8 +139,11 @@ export class TypedValues {
       case 'timestamp': {
         const precision = type.hasNanos ? (type.isFar ? 'cut_timestamp' : 'timestamp_ns') : 'timestamp';
         const name = type.isLocal ? `local_${precision}` : precision;
-        if (type.unit !== undefined) return rewritten(name, `chronik_epoch_text(${text}, ${UNIT_DIGITS[type.unit]})`);
-        return type.isRewritten === true ? rewritten(name, `chronik_time_text(${text})`) : macro(name);
+        if (type.isRewritten !== true) return macro(name);
+        const [notation, digits] = type.unit === undefined ? [undefined, ''] : ['epoch', `, ${UNIT_DIGITS[type.unit]}`];
+        const any = rewritten(name, `chronik_${notation ?? 'time'}_text(${text}${digits})`);
+        if (type.isLocal) return any;
+        return `coalesce(${ofNanos(type, `chronik_${notation ?? 'log'}_nanos(${text}${digits})`)}, ${any})`;
       }
       case 'struct':
         return this.#beginning('{', text, this.#struct(type, text, at), at);
@@ -187,6 +191,14 @@ export class TypedValues {
   #checkArguments(at: Check): string {
     return `${this.#view * COLUMNS_MAX + this.checks.push(at) - 1}, partition, "offset"`;
   }
+}
+
+/** NULL if the type cannot hold the time exactly. */
+function ofNanos({ hasNanos, isFar }: TimestampType, nanos: string): string {
+  if (hasNanos)
+    return `${INSTANT_MACRO}(${isFar ? `make_timestamp(${nanos} // 1000)` : `make_timestamp_ns(${nanos})`})`;
+  const whole = 'case when chronik_nanos % 1000 = 0 then make_timestamp(chronik_nanos // 1000) end';
+  return `${INSTANT_MACRO}(list_transform([${nanos}], lambda chronik_nanos: ${whole})[1])`;
 }
 
 function isUnquoted(type: FieldType): boolean {
