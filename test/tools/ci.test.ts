@@ -154,9 +154,12 @@ test('a release fails for a failed check, until it passes at a later commit', on
   assert.equal(await project.runDefault(), true);
   project.assertNoRelease(/^some\/broken has failed in .ci\/run --all\n1 passed, 1 failed$/m);
   assert.equal(namesOf(project.start().planAll(checks, false).plan.required), 'some/broken');
-  assert.equal(project.start().planAll(checks, true).plan.required.length, 2);
   assert.equal(await project.start().runAll(checks), true);
   assert.equal(project.start().verifyRelease(), true);
+
+  await project.start({ stopAfter: 'build' }).runAll(checks, true);
+  project.assertNoRelease(/^some\/broken has not run in/m);
+  assert.equal(await project.start().runAll(checks), true);
 
   project.commit('break it again', { state: 'bad' });
   assert.equal(await project.runDefault(), false);

@@ -67,7 +67,7 @@ export class Ci {
   async runAll(checks: readonly Check[], isFresh = false): Promise<boolean> {
     const { checkout, build, installation, folder, print } = this.#options;
     const { plan, commit } = this.planAll(checks, isFresh);
-    if (isFresh) rmSync(this.#release.file, { force: true });
+    if (isFresh) this.#release.clear();
     print(
       `testing the commit ${commit}. Commit ${RELEASE_RECORD} afterwards, so that other machines have the verdicts.`,
     );

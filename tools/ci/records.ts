@@ -15,21 +15,29 @@ export interface Verdict {
 
 /** A file with the last verdict of each check. */
 export class Records {
-  readonly file: string;
+  readonly #file: string;
 
   constructor(file: string) {
-    this.file = file;
+    this.#file = file;
   }
 
   /** By the name of the check. */
   read(): Readonly<Partial<Record<string, Verdict>>> {
-    return existsSync(this.file) ? JSON.parse(readFileSync(this.file, 'utf8')) : {};
+    return existsSync(this.#file) ? JSON.parse(readFileSync(this.#file, 'utf8')) : {};
+  }
+
+  clear(): void {
+    this.#write({});
   }
 
   add(name: string, verdict: Verdict): void {
-    const draft = `${this.file}.${process.pid}`;
-    mkdirSync(dirname(this.file), { recursive: true });
-    writeFileSync(draft, `${JSON.stringify({ ...this.read(), [name]: verdict }, null, 2)}\n`);
-    renameSync(draft, this.file);
+    this.#write({ ...this.read(), [name]: verdict });
+  }
+
+  #write(verdicts: object): void {
+    const draft = `${this.#file}.${process.pid}`;
+    mkdirSync(dirname(this.#file), { recursive: true });
+    writeFileSync(draft, `${JSON.stringify(verdicts, null, 2)}\n`);
+    renameSync(draft, this.#file);
   }
 }
