@@ -1,4 +1,5 @@
 import { until } from '../../../../test/support/system/expect.ts';
+import { ask } from '../api.ts';
 import { type Check, visit } from '../check.ts';
 
 /** For a process to start, join and catch up, also on a busy machine. */
@@ -7,6 +8,9 @@ const RECOVERY_MS = 90_000;
 export const failover: Check = {
   name: 'a node fails while its cluster is on the screen',
   async run(stage) {
+    // A cluster with stopped groups is not healthy.
+    for (const { group } of (await ask(stage, 'GET', '/_api/groups?problems=true&state=EMPTY')).groups)
+      await ask(stage, 'DELETE', `/_api/groups/${encodeURIComponent(group)}`);
     const victim = stage.cluster.nodes[2]!;
     await visit(stage, '/', async ({ page }) => {
       await victim.kill();

@@ -133,7 +133,7 @@ function printTopic(topic: Described, gapBefore: boolean): void {
       'END',
       'RECORDS',
       'SIZE',
-      ...(topic.indexSizeBytes ? ['OF IT INDEX'] : []),
+      ...(topic.indexSizeBytes ? ['OF WHICH INDEX'] : []),
       ...(isTiered ? ['LOCAL START', 'IN STORE'] : []),
     ],
     topic.partitions.map((each) => [
@@ -153,7 +153,7 @@ function printTopic(topic: Described, gapBefore: boolean): void {
   const inStore = topic.remoteSizeBytes === null ? '' : `, ${bytesText(topic.remoteSizeBytes)} in the object store`;
   const atLeast = topic.incomplete.includes('sizeBytes') ? 'at least ' : '';
   const size = topic.sizeBytes === null ? '' : `, ${atLeast}${bytesText(topic.sizeBytes)} on the leaders' disks`;
-  const index = topic.indexSizeBytes ? ` (${bytesText(topic.indexSizeBytes)} of it index)` : '';
+  const index = topic.indexSizeBytes ? ` (including ${bytesText(topic.indexSizeBytes)} of index)` : '';
   const part = topic.incomplete.includes('records') ? ' in the partitions that answer' : '';
   const records = `${atMost}${topic.records} ${topic.records === 1 ? 'record' : 'records'}${part}`;
   printLine(`${topic.records === null ? 'an unknown number of records' : records}${size}${index}${inStore}`);

@@ -241,7 +241,7 @@ async function listTopics(options: GlobalOptions & { readonly internal?: boolean
         'PARTITIONS',
         'REPLICAS',
         'SIZE',
-        ...(isIndexed ? ['OF IT INDEX'] : []),
+        ...(isIndexed ? ['OF WHICH INDEX'] : []),
         ...(isTiered ? ['IN STORE'] : []),
         'ID',
       ],

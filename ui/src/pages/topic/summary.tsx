@@ -29,10 +29,10 @@ export function Summary({ name, topic: { data } }: { name: string; topic: Loaded
       <Stats
         items={[
           ['Records/s', formatTotal(data, 'messagesPerSecond', formatRate)],
-          ['Records', formatTotal(data, 'records')],
+          [data?.cleanupPolicy?.includes('compact') ? 'Records, at most' : 'Records', formatTotal(data, 'records')],
           ['Last record', <Age key="last" ms={data?.lastWriteMs} />],
           ['On disk', <SizeOnDisk key="size" topic={data} />],
-          ...(data?.indexSizeBytes ? [['Of it index', formatBytes(data.indexSizeBytes)] as const] : []),
+          ...(data?.indexSizeBytes ? [['Of which index', formatBytes(data.indexSizeBytes)] as const] : []),
           ...(data?.remoteSizeBytes == null
             ? []
             : [['In store', formatTotal(data, 'remoteSizeBytes', formatBytes)] as const]),
