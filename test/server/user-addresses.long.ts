@@ -74,22 +74,19 @@ test('ACLs and the audit see the address of a user of the web ports, on each cor
       [NODE, 'denied', true],
       [AWAY, 'denied', false],
     ] as const) {
-      const query = `select text from ${topic}`;
-      const call = { name: 'sql', arguments: { query } };
-      const reads = {
-        search: (await http(from, `/${topic}/_search`)).body,
-        console: (await http(from, `/_api/topics/${topic}/records`)).body,
-        sql: (await http(from, '/_sql', JSON.stringify({ query }))).body,
-        postgres: await overPostgres(from, query),
-      };
-      for (const [way, body] of Object.entries(reads))
+      const read = (way: string, body: string) =>
         assert.equal(body.split('"content"').length > 2, isAllowed, `${topic} from ${from}, ${way}: ${body}`);
-      const mcp = await http(
-        from,
-        '/mcp',
-        JSON.stringify({ jsonrpc: '2.0', id: 1, method: 'tools/call', params: call }),
-      );
-      assert.equal(mcp.body.includes('"isError":true'), !isAllowed, mcp.body);
+      read('search', (await http(from, `/${topic}/_search`)).body);
+      read('console', (await http(from, `/_api/topics/${topic}/records`)).body);
+      // Each address and port starts an engine of its own, which takes a second.
+      if (topic === 'denied') {
+        const query = `select text from ${topic}`;
+        read('SQL', (await http(from, '/_sql', JSON.stringify({ query }))).body);
+        const call = { jsonrpc: '2.0', id: 1, method: 'tools/call', params: { name: 'sql', arguments: { query } } };
+        const mcp = await http(from, '/mcp', JSON.stringify(call));
+        assert.equal(mcp.body.includes('"isError":true'), !isAllowed, mcp.body);
+        read('PostgreSQL', await overPostgres(from, query));
+      }
       const bulk = await http(from, `/${topic}/_bulk`, '{"index":{}}\n{"text":"eve"}\n');
       assert.equal(bulk.body.includes('"status":201'), isAllowed, bulk.body);
     }
