@@ -12,7 +12,7 @@ interface Share {
  */
 export class FairLimiter {
   readonly #runningMax: number;
-  /** The user who got a place last is at the end. */
+  /** The user who got or left a place last is at the end. */
   readonly #shares = new Map<UserName, Share>();
   #running = 0;
   #count = 0;
@@ -61,7 +61,8 @@ export class FairLimiter {
     const own = this.#shares.get(user)!;
     this.#count--;
     this.#running--;
-    if (--own.running === 0 && own.waiting.length === 0) this.#shares.delete(user);
+    this.#shares.delete(user);
+    if (--own.running + own.waiting.length > 0) this.#shares.set(user, own);
     const [next] = [...this.#shares]
       .filter(([name, share]) => share.waiting.length > 0 && this.hasRoom(name))
       .sort(([, a], [, b]) => a.running - b.running);

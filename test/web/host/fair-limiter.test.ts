@@ -18,18 +18,18 @@ test('a free place goes to the user with the fewest, however long the queue of a
   const begun = enter(limiter, 'aaaaaabbc');
   for (const user of 'aca') limiter.leave(user);
   await setImmediate();
-  assert.equal(begun.join(''), 'aaabca');
+  assert.equal(begun.join(''), 'aaabcb');
   limiter.leave('b');
   await setImmediate();
-  assert.equal(begun.join(''), 'aaabcab');
+  assert.equal(begun.join(''), 'aaabcba');
 });
 
 test('users take turns at a single place', async () => {
   const limiter = new FairLimiter(1);
   const begun = enter(limiter, 'aaab');
-  for (const user of 'aab') limiter.leave(user);
+  for (const user of 'aba') limiter.leave(user);
   await setImmediate();
-  assert.equal(begun.join(''), 'aaba');
+  assert.equal(begun.join(''), 'abaa');
 });
 
 test("one user's queue does not get others refused", () => {

@@ -1,10 +1,12 @@
 import type { Decoder } from '../../../decoding/index.ts';
+import type { FairLimiter, UserName } from '../../api/index.ts';
 import type { FilterMatcher } from '../filter/make-filter.ts';
 import { RequestCaveats } from './caveats.ts';
 import type { FoundRecord } from './found-record.ts';
 import { type AskedFilter, faultsOf } from './matches.ts';
 import { decodeRecord } from './preview.ts';
 import { recordJson } from './record-json.ts';
+import { filteredInTurns } from './tail-filter.ts';
 import type { TailReader } from './tail-reader.ts';
 
 /** Proxies close connections on which nothing happens. */
@@ -19,6 +21,9 @@ interface TailOptions {
   readonly matcher: FilterMatcher | undefined;
   readonly query: AskedFilter & { readonly values: 'json' | 'text'; readonly maxLength: number; readonly rate: number };
   readonly signal: AbortSignal;
+  /** Shared by the filters of all tails. */
+  readonly turns: FairLimiter;
+  readonly user: UserName;
   /** Where the reader is, so that a client that reconnects goes on there. */
   readonly mark: () => string;
 }
@@ -38,7 +43,7 @@ export async function* tailEvents(options: TailOptions): AsyncGenerator<string, 
     let text = '';
     try {
       const { records, skipped } = await reader.next();
-      const matching = matcher === undefined ? records : await filtered(matcher, records);
+      const matching = matcher === undefined ? records : await filteredInTurns(matcher, records, options);
       const current = JSON.stringify(caveats.with(reader.gaps, faultsOf([matcher?.summary?.()])));
       if (current !== told) text += `event: caveats\ndata: ${current}\n\n`;
       told = current;
@@ -57,12 +62,6 @@ export async function* tailEvents(options: TailOptions): AsyncGenerator<string, 
     spokenMs = performance.now();
     yield text;
   }
-}
-
-async function filtered(matcher: FilterMatcher, records: readonly FoundRecord[]): Promise<FoundRecord[]> {
-  const matching: FoundRecord[] = [];
-  for (const found of records) if (await matcher.match(found.record, found.partition)) matching.push(found);
-  return matching;
 }
 
 /** Lets through the newest records, as many as a limit allows. */

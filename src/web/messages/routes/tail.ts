@@ -16,6 +16,7 @@ const TAILS_MAX = 50;
 /** New records as they arrive. */
 export function tailRoutes(app: FastifyInstance, context: MessagesContext): void {
   const tails = new FairLimiter(TAILS_MAX);
+  const turns = new FairLimiter(1);
   app.get<{ Params: { topic: string }; Querystring: RecordQuery & { rate: number } }>(
     '/_api/topics/:topic/tail',
     {
@@ -74,6 +75,8 @@ export function tailRoutes(app: FastifyInstance, context: MessagesContext): void
             query,
             signal,
             mark,
+            turns,
+            user,
           });
         } finally {
           client.close();
