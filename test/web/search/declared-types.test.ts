@@ -52,6 +52,7 @@ suite('declared types', () => {
     );
     assert.deepEqual([await frontends('rules', 'name'), await frontends('rules', 'message')], [1, 2]);
     assert.equal(await count('rules', { term: { n: 10 } }), 1);
+    assert.equal(await count('rules', { term: { day: '2026-03-02' } }), 1);
     assert.equal(await count('rules', { range: { n: { gt: 9 } } }), 2);
     assert.equal(await count('rules', { range: { day: { gte: '2026-03-01||+1d' } } }), 2);
   });
@@ -97,6 +98,7 @@ suite('declared types', () => {
         sort: [field],
         aggs: { days: { date_histogram: { field, calendar_interval: 'day' } } },
       });
+      assert.equal(await count('units', { term: { [field]: '2026-03-02' } }), 1, field);
       const days = aggregations.days.buckets.map(({ key }: never) => key);
       const expected = [times[2], times[0]];
       assert.deepEqual(

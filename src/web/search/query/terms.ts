@@ -18,7 +18,7 @@ export function termsClause(
   context: QueryContext,
   ignoresCase = false,
 ): Clause {
-  if (field.isKeyword || !field.isContent) return wholeClause(field, terms, context, ignoresCase);
+  if (!hasWords(field)) return wholeClause(field, terms, context, ignoresCase);
   const { analyzer } = context;
   const texts = terms.map((term) => (ignoresCase ? analyzer.normalized(term) : term));
   const words = new Set(texts.filter(isWord));
@@ -37,8 +37,7 @@ export function termsClause(
 /** Unlike a list of terms, a single word is scored. */
 export function termClause(field: Field, term: string, context: QueryContext, ignoresCase: boolean): Clause {
   const plain = termsClause(field, [term], context, ignoresCase);
-  if (context.scoring === undefined || field.isKeyword || !field.isContent || ignoresCase || !isWord(term))
-    return plain;
+  if (context.scoring === undefined || !hasWords(field) || ignoresCase || !isWord(term)) return plain;
   const word = phraseClause(field, [term], context);
   if (askedValueWord(term) === undefined && isOwnWord(term, context)) return word;
   const score: Clause['score'] = (document) => {
@@ -46,6 +45,10 @@ export function termClause(field: Field, term: string, context: QueryContext, ig
     return own === NO_MATCH ? plain.score(document) : own;
   };
   return { ...plain, score };
+}
+
+function hasWords({ isKeyword, isTime, isContent }: Field): boolean {
+  return isContent && !isKeyword && !isTime;
 }
 
 function isWord(text: string): boolean {

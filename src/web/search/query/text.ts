@@ -144,7 +144,7 @@ export function textClause(
   context: QueryContext,
 ): Clause | undefined {
   const { isAnd = false, minimum, fuzziness, isPhrase = false, isPrefix = false } = options;
-  if (field.isKeyword || !field.isContent) {
+  if (field.isKeyword || field.isTime || !field.isContent) {
     if (isPrefix) return prefixClause(field, text, context);
     const isSimilar = fuzziness !== undefined && field.place === undefined;
     return isSimilar ? similarClause(field, text, fuzziness, context) : wholeClause(field, [text], context);

@@ -3,7 +3,7 @@ import { askedValueWord, DATE_MARK, dateOf, type Leaf, nanosOf, VALUE_MARK, valu
 import { type AddressRange, addressesIn, parseAddress, parseNetwork, wrongNetwork } from '../document/addresses.ts';
 import type { Place } from '../document/document.ts';
 import { idOf, placeOf } from '../document/document.ts';
-import type { Field } from '../document/field.ts';
+import { type Field, forOrder } from '../document/field.ts';
 import { isWholeKey, longKeyTest } from '../document/long-keys.ts';
 import { SearchError } from '../request/search-error.ts';
 import { bestField, weightOf } from '../score/bm25.ts';
@@ -127,7 +127,7 @@ export function wholeClause(
 ): Clause {
   if (texts.length === 0) return NOTHING;
   if (field.name === '_id') return idsClause(texts);
-  if (!field.isContent) return placeClause(field, texts, context);
+  if (!field.isContent || field.isTime) return placeClause(field, texts, context);
   const fold = (text: string): string => (ignoresCase ? text.toLowerCase() : text);
   const wanted = new Set(texts.map(fold));
   const isWhole = (text: string): boolean => wanted.has(fold(text));
@@ -141,7 +141,8 @@ export function wholeClause(
     maybe(or(prefilters)),
     [{ field, isMarked: () => false, isWhole }],
   );
-  const typed = field.isSingle && field.isKeyword ? NOTHING : typedClause(field, texts, context);
+  const asTyped = texts.every((text) => /^\d{4}-\d\d-\d\d/.test(text)) ? forOrder(field) : field;
+  const typed = field.isSingle && field.isKeyword ? NOTHING : typedClause(asTyped, texts, context);
   return typed === NOTHING ? asText : bestOf([asText, typed]);
 }
 
