@@ -5,11 +5,9 @@ import { modules, WebServer } from '../../src/web/host/index.ts';
 import { freePort } from '../support/free-port.ts';
 import { lonelyServices } from '../web/host/support/web.ts';
 
-/** Their answers repeat the name in the request, which is no topic's. */
-const SETUPS = / \/_(index_template|template|component_template|ingest\/pipeline|ilm\/policy)\/:name$/;
 /** What everybody may see who has logged in: facts about the software, and lists of what the user may see, which are empty here. */
 const OPEN = [
-  /^GET \/(health|openapi\.json|metrics|_session|_api\/access|_cluster\/health|_cat\/health|_license)?$/,
+  /^GET \/(health|openapi\.json|metrics|_session|_api\/access|_cluster\/health|_cat\/health|_license|_nodes\/ingest)?$/,
   /^GET \/(schemas\/types|v1\/metadata\/(id|version|deployment))$/,
   /^GET \/_api\/(groups|groups\/:group\/lag|transactions|transactions\/hanging|topics|partitions|operations|settings\/resources)$/,
   /^(GET|POST) \/_(search|count|msearch|field_caps|refresh)$/,
@@ -26,8 +24,6 @@ const OPEN = [
   /^GET \/(_api\/iceberg|iceberg\/v1\/(config|namespaces))$/,
   // Refuses everybody, with Iceberg's status for unsupported operations.
   / \/iceberg\/v1\/\*$/,
-  // They store nothing.
-  SETUPS,
   // There are no partitions that the user may see.
   /^POST \/_api\/cluster\/preferred-leaders$/,
   /^GET \/(_vector\/topics|_mapping|_cat\/indices|_sql\/tables)$/,
@@ -156,7 +152,7 @@ describe('every route of the console, search, SQL and schema registry', () => {
     const name = `${method} ${context === '' ? url : url.slice('/contexts/:context'.length)}`;
     const usual = name
       .split(' ')[1]!
-      .replaceAll(/:\w+(\([^)]*\))?/g, SETUPS.test(name) ? 'own' : 'secret')
+      .replaceAll(/:\w+(\([^)]*\))?/g, 'secret')
       .replace('*', 'x');
     const { path = usual, body = method === 'POST' || method === 'PUT' ? {} : undefined } = REQUESTS[name] ?? {};
     return { name, path: context + path, body };

@@ -139,9 +139,10 @@ suite('_bulk', () => {
   });
 
   test('takes what Elasticsearch 8 takes beside an action', async () => {
-    const action = { index: { require_alias: true, dynamic_template_params: {} }, attempts: 0 };
+    const action = { index: { require_alias: false, dynamic_template_params: {} }, attempts: 0 };
     const path = '/lenient/_bulk?include_source_on_error=false&require_alias=true';
-    assert.deepEqual((await bulk(path, lines(action, {}))).statuses, [201]);
+    assert.deepEqual((await bulk(path, lines(INDEX, {}, action, {}))).statuses, [404, 201]);
+    assert.deepEqual((await bulk(path, lines(INDEX, {}))).statuses, [201]);
   });
 
   test('refuses only the items of an index whose name no topic can have', async () => {

@@ -63,6 +63,9 @@ suite('logs and files obey the rules of producers', () => {
     const template = (pattern: string, inner = {}) => ({ index_patterns: [pattern], template: inner });
     assert.equal(await status('writer', '/_index_template/own', template('app-*')), 200);
     assert.equal(await status('writer', '/_index_template/all', template('*')), 403);
+    assert.equal(await status('admin', '/_index_template/hidden', template('other')), 200);
+    assert.equal((await ask('writer', '/_index_template/hidden')).status, 404);
+    assert.equal((await ask('writer', '/_index_template/own')).status, 200);
     const [brief, long] = ['1d', '30d'].map((age) => ({ lifecycle: { data_retention: age } }));
     assert.equal(await status('writer', '/_index_template/brief', template('app-new', brief)), 403);
     assert.equal(await status('creator', '/_index_template/long', template('app-old', long)), 403);

@@ -10,6 +10,7 @@ export interface Action {
   readonly id?: string | undefined;
   readonly routing?: string | undefined;
   readonly pipeline?: string | undefined;
+  readonly needsAlias?: boolean | undefined;
   readonly refusal?: SearchError | undefined;
 }
 
@@ -26,9 +27,9 @@ const [LF, SPACE] = [0x0a, 0x20];
 const ACTION_BYTES_MAX = 16 * 1024;
 const ACTION_START = /^\{\s*"(index|create|update|delete)"\s*:/;
 const ACTION_START_BYTES = 32;
-/** Types are gone since Elasticsearch 8. The others concern rollovers, updates, and the mappings of metrics. */
+/** Types are gone since Elasticsearch 8. The others concern data streams, updates, and the mappings of metrics. */
 const WITHOUT_MEANING = new Set([
-  ...['_type', 'require_data_stream', 'require_alias', 'retry_on_conflict', '_source'],
+  ...['_type', 'require_data_stream', 'retry_on_conflict', '_source'],
   ...['dynamic_templates', 'dynamic_template_params'],
 ]);
 const TIME_FIELD = '@timestamp';
@@ -105,13 +106,20 @@ function readAction(line: Buffer): Action {
   // Elasticsearch 8 ignores what follows the action in its line, such as winston's count of attempts.
   const options = isObject(parsed) ? parsed[name] : undefined;
   if (!isObject(options)) return refused(`the action is malformed: write it as {"${name}":{"_index":"logs"}}`);
-  const { _index: index, _id: id, routing, pipeline, ...others } = options;
+  const { _index: index, _id: id, routing, pipeline, require_alias: alias, ...others } = options;
   for (const [option, value] of Object.entries(others))
     if (value !== null && value !== false && !WITHOUT_MEANING.has(option))
       return refused(`[${name}] does not support [${option}]`);
   if ([index, id, routing, pipeline].some((value) => isObject(value) || Array.isArray(value)))
     return refused('[_index], [_id], [routing] and [pipeline] must be texts');
-  return { name, index: textOf(index), id: textOf(id), routing: textOf(routing), pipeline: textOf(pipeline) };
+  return {
+    name,
+    index: textOf(index),
+    id: textOf(id),
+    routing: textOf(routing),
+    pipeline: textOf(pipeline),
+    needsAlias: typeof alias === 'boolean' ? alias : undefined,
+  };
 }
 
 /** Shippers write null or an empty text for what is not set. */

@@ -14,7 +14,7 @@ import { RequestPipelines } from './request-pipelines.ts';
 
 type Request = FastifyRequest<{
   Params: { topic?: string };
-  Querystring: { filter_path?: string; pipeline?: string; routing?: string };
+  Querystring: { filter_path?: string; pipeline?: string; routing?: string; require_alias?: boolean };
   Body: Buffer | undefined;
 }>;
 
@@ -31,19 +31,19 @@ const ITEM_BYTES = 256;
 /** A refused item has an error with its stack, and a longer answer. */
 const REFUSED_ITEM_BYTES = 2_048;
 /**
- * Records are found as soon as they are committed, and the answer waits for that. A topic serves as a data stream or an
- * alias, since it needs no rollover. Errors never quote a document, and only updates return one.
+ * Records are found as soon as they are committed, and the answer waits for that. Every topic is a data stream.
+ * Errors never quote a document, and only updates return one.
  */
 const WITHOUT_MEANING = [
-  ...[
-    'refresh',
-    'timeout',
-    'wait_for_active_shards',
-    'require_data_stream',
-    'require_alias',
-    'include_source_on_error',
-  ],
-  ...['_source', '_source_includes', '_source_excludes', 'type'],
+  'refresh',
+  'timeout',
+  'wait_for_active_shards',
+  'require_data_stream',
+  'include_source_on_error',
+  '_source',
+  '_source_includes',
+  '_source_excludes',
+  'type',
 ];
 const { TOPIC_AUTHORIZATION_FAILED, UNKNOWN_TOPIC_OR_PARTITION } = ErrorCode;
 
@@ -71,6 +71,7 @@ export async function bulkRoutes(app: FastifyInstance): Promise<void> {
           properties: {
             filter_path: { type: 'string', description: 'The parts of the answer to keep, such as errors' },
             routing: { type: 'string', description: 'Key of the documents that have no _id' },
+            require_alias: { type: 'boolean', description: 'Create no topic. An existing one serves as an alias' },
             pipeline: { type: 'string', description: 'The ingest pipeline of the documents that name none' },
           },
         },
@@ -102,7 +103,9 @@ async function collect(
     const pipeline = action.pipeline ?? (query.pipeline || '_none');
     const value =
       pipeline === '_none' || document instanceof Error ? document : await pipelines.run(pipeline, document);
-    const target = value instanceof Error ? value : (targets.known(index) ?? (await targets.open(index)));
+    const mustExist = (action.needsAlias ?? query.require_alias) === true;
+    const target =
+      value instanceof Error ? value : (targets.known(index, mustExist) ?? (await targets.open(index, mustExist)));
     reserveMemory(target instanceof Error ? REFUSED_ITEM_BYTES : ITEM_BYTES);
     if (target instanceof Error) items.push({ action, index, to: target, position: 0 });
     else {

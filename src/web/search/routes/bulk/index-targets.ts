@@ -37,20 +37,26 @@ export class IndexTargets {
   }
 
   /** The result of an earlier `open`. */
-  known(name: string): Target | Error | undefined {
-    return this.#byName.get(name);
+  known(name: string, mustExist: boolean): Target | Error | undefined {
+    return this.#byName.get(keyOf(name, mustExist));
   }
 
   /** Returns the error if no document can be stored under this name. Throws if the whole request has to fail. */
-  async open(name: string): Promise<Target | Error> {
+  async open(name: string, mustExist = false): Promise<Target | Error> {
     if (this.#byName.size >= NAMES_MAX) throw new HttpError(413, `a request may name ${NAMES_MAX} indices`);
-    const target = nameProblem(name) ?? (await this.#find(name));
-    this.#byName.set(name, target);
+    const target = nameProblem(name) ?? (await this.#find(name, mustExist));
+    this.#byName.set(keyOf(name, mustExist), target);
     return target;
   }
 
-  async #find(name: string): Promise<Target | Error> {
-    const { topic, day } = await topicOfIndex(this.#reply, name);
+  async #find(name: string, mustExist: boolean): Promise<Target | Error> {
+    const { topic, day, exists } = await topicOfIndex(this.#reply, name, mustExist);
+    if (mustExist && !exists)
+      return new SearchError(
+        `no such index [${name}], and [require_alias] forbids to create it`,
+        'index_not_found_exception',
+        404,
+      );
     // Most requests have one topic. A record needs a little more than its two lines.
     const expectedBytes = this.#byTopic.size === 0 ? 1.1 * (this.#reply.request.body as Buffer).length : 0;
     const delivery =
@@ -68,12 +74,19 @@ export class IndexTargets {
   }
 }
 
-async function topicOfIndex({ request }: FastifyReply, name: string): Promise<{ topic: string; day: string }> {
+async function topicOfIndex({ request }: FastifyReply, name: string, mustExist: boolean) {
   const daily = dailyName(name);
-  const existing = await existingNames(request.services.kafka, daily === undefined ? [] : [name]).catch((error) => {
-    throw finalRefusal(error);
-  });
-  return daily === undefined || existing.has(name) ? { topic: name, day: '' } : daily;
+  const existing = await existingNames(request.services.kafka, daily === undefined && !mustExist ? [] : [name]).catch(
+    (error) => {
+      throw finalRefusal(error);
+    },
+  );
+  const exists = existing.has(name);
+  return { ...(daily === undefined || exists ? { topic: name, day: '' } : daily), exists };
+}
+
+function keyOf(name: string, mustExist: boolean): string {
+  return mustExist ? `\0${name}` : name;
 }
 
 export function nameProblem(name: string): SearchError | undefined {

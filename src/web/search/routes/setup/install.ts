@@ -7,17 +7,16 @@ import { isOfModule } from './pipelines.ts';
 type Named = Pick<Setup, 'kind' | 'name'>;
 
 /** Stores a template, a pipeline or a policy, and gives the topics that it concerns their retention. */
-export async function install(services: WebServices, given: Omit<Setup, 'owner'>, mustBeNew: boolean): Promise<void> {
+export async function install(services: WebServices, setup: Setup, mustBeNew: boolean): Promise<void> {
   const store = services.host.shared.get(sharedSetups);
-  const [before, owner] = await Promise.all([store.current(), ownerOf(services)]);
-  const old = before.find(given.kind, given.name, owner);
-  if (JSON.stringify(old?.content) === JSON.stringify(given.content)) return;
+  const [before, { owner }] = [await store.current(), setup];
+  const old = before.find(setup.kind, setup.name, owner);
+  if (JSON.stringify(old?.content) === JSON.stringify(setup.content)) return;
   // Filebeat has hundreds of pipelines for each release, of which nothing is applied.
-  if (old === undefined && 'steps' in given.content && given.content.steps.length === 0 && isOfModule(given.name))
+  if (old === undefined && 'steps' in setup.content && setup.content.steps.length === 0 && isOfModule(setup.name))
     return;
-  if (old !== undefined && old.owner !== owner) throw notOwn(given);
-  if (old !== undefined && mustBeNew) throw refusal(`the ${given.kind} [${given.name}] already exists`);
-  const setup = { ...given, owner };
+  if (old !== undefined && old.owner !== owner) throw notOwn(setup);
+  if (old !== undefined && mustBeNew) throw refusal(`the ${setup.kind} [${setup.name}] already exists`);
   const after = before.with(setup);
   const templates = after.templates.filter((template) => template === setup || uses(after, template, setup));
   for (const { content, owner: user } of templates) {
@@ -38,7 +37,7 @@ export async function install(services: WebServices, given: Omit<Setup, 'owner'>
     if (retentionMs < 0 || retentionMs === keptMs) return [];
     if (keptMs >= 0 && retentionMs > keptMs) return [{ topic, retentionMs }];
     throw refusal(
-      `the topic ${topic} keeps records longer than this ${given.kind} would. To delete them, first run: chronik topic alter ${topic} --config retention.ms=${retentionMs}`,
+      `the topic ${topic} keeps records longer than this ${setup.kind} would. To delete them, first run: chronik topic alter ${topic} --config retention.ms=${retentionMs}`,
     );
   });
   if (longer.length > 0)
@@ -92,7 +91,7 @@ function uses(setups: Setups, template: Setups['templates'][number], setup: Setu
 }
 
 /** Null for a user who may change the settings of the cluster. Throws for one who may change no topic. */
-async function ownerOf({ user, node }: WebServices): Promise<string | null> {
+export async function ownerOf({ user, node }: WebServices): Promise<string | null> {
   if (user === undefined) return null;
   const { operations } = await node.ask('permissions', [
     ['Cluster', null],
@@ -120,6 +119,18 @@ export async function demand(
     throw forbidden(
       `this needs ${sufficient.join(' or ')} on every topic that matches ${patterns[at] ?? patterns.join(', ')}`,
     );
+}
+
+/** Leaves out the templates of topics on which the user has no right. */
+export async function visible<Each extends Setup>({ node }: WebServices, setups: readonly Each[]): Promise<Each[]> {
+  const patternsOf = ({ content }: Setup): readonly string[] => ('patterns' in content ? content.patterns : []);
+  const patterns = setups.flatMap(patternsOf);
+  const { operations } = await node.ask(
+    'permissions',
+    patterns.map((name) => ['Topic', name]),
+  );
+  const hidden = new Set(patterns.filter((_, at) => operations[at]!.length === 0));
+  return setups.filter((setup) => !patternsOf(setup).some((pattern) => hidden.has(pattern)));
 }
 
 export function notStored({ kind, name }: Named): SearchError {

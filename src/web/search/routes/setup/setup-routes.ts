@@ -7,7 +7,7 @@ import { chosenTopics } from '../../engine/topics.ts';
 import { Options } from '../../request/json-object.ts';
 import { nameProblem } from '../bulk/index-targets.ts';
 import { sendJson } from '../elastic.ts';
-import { addMapping, demand, install, notStored, uninstall } from './install.ts';
+import { addMapping, demand, install, notStored, ownerOf, uninstall, visible } from './install.ts';
 import { readMapping } from './mappings.ts';
 import { isOfModule, readPipeline } from './pipelines.ts';
 import { readPolicy } from './policies.ts';
@@ -126,22 +126,26 @@ function storedRoutes<Kind extends SetupKind>(app: FastifyInstance, { kind, url,
     schema: { tags, summary: `Store this ${noun}, or refuse what would not be applied` },
     config: { access: 'change', parameters: [...parameters, 'create', 'cause'] },
     handler: async ({ params: { name }, query, body, services }: Request, reply) => {
+      const owner = await ownerOf(services);
       const options = new Options(query, kind);
       if (name.length > NAME_LENGTH_MAX || /[*,]/.test(name))
         throw options.wrong('name', `up to ${NAME_LENGTH_MAX} characters, without * and comma,`);
-      await install(services, { kind, name, content: read(body, name) }, options.boolean('create') === true);
+      await install(services, { kind, name, owner, content: read(body, name) }, options.boolean('create') === true);
       const isUnparsed = kind === 'pipeline' && isOfModule(name);
       return { acknowledged: true, ...(isUnparsed && { warnings: [warnOfUnparsedLines(reply, name)] }) };
     },
   });
-  const get = async ({ params: { name = '*' }, services: { host, user } }: Request, reply: FastifyReply) => {
-    const setups = await host.shared.get(sharedSetups).current();
+  const get = async ({ params: { name = '*' }, services }: Request, reply: FastifyReply) => {
+    const owner = await ownerOf(services);
+    const setups = await services.host.shared.get(sharedSetups).current();
     const tests = name.split(',').map((pattern) => namePattern(pattern));
-    const found = setups.all
-      .filter((each): each is Setup<Kind> => setups.find(kind, each.name, user?.name ?? null) === each)
+    // An administrator's list also has those of other users.
+    const listsAll = owner === null && name === '*';
+    const named = setups.all
+      .filter((each): each is Setup<Kind> => setups.find(kind, each.name, listsAll ? each.owner : owner) === each)
       // Filebeat then sends the pipeline of a module again, so that a changed one is checked.
-      .filter((each) => tests.some((test) => test(each.name)) && !(kind === 'pipeline' && isOfModule(each.name)))
-      .map((each) => [each.name, show(each.content)] as const);
+      .filter((each) => tests.some((test) => test(each.name)) && !(kind === 'pipeline' && isOfModule(each.name)));
+    const found = (await visible(services, named)).map((each) => [each.name, show(each.content)] as const);
     if (found.length === 0 && name !== '*') throw notStored({ kind, name });
     const listed = found.map(([each, shown]) => ({ name: each, [kind]: shown }));
     return sendJson(reply, toJson(list === undefined ? Object.fromEntries(found) : { [list]: listed }));
