@@ -196,12 +196,15 @@ postgres() {
 shippers() {
   local requirements=$here/web/shippers/requirements.txt target=$cache/shippers stamp file
   local debs=(rsyslog rsyslog-elasticsearch libestr0 libfastjson4 syslog-ng-core syslog-ng-mod-http syslog-ng-scl libivykis0 libnet1 libpcre3 libwrap0)
-  local packages=(@opentelemetry/sdk-logs@3.2.0 @opentelemetry/exporter-logs-otlp-http@0.303.0)
-  stamp="$(digest "$requirements") ${debs[*]} ${packages[*]} $python"
+  local packages=(@opentelemetry/sdk-logs@3.2.0 @opentelemetry/exporter-logs-otlp-http@0.303.0 winston@3.19.0 winston-elasticsearch@0.19.0)
+  need go 'install Go 1.27 or newer'
+  stamp="$(digest "$requirements" "$here"/web/shippers/collector/*) ${debs[*]} ${packages[*]} $python"
   fresh shippers "$stamp" && return 0
   rm -rf "$target"
   venv "$target/venv" "$requirements"
   npm install --prefix "$target" --silent --ignore-scripts --no-audit --no-fund "${packages[@]}"
+  # Without optimization, which shortens the build.
+  go build -C "$here/web/shippers/collector" -buildvcs=false -gcflags='all=-N -l' -ldflags='-s -w' -o "$target/usr/sbin/otelcol" .
   cd "$target"
   apt-get download -o APT::Sandbox::User=root "${debs[@]}" || { as_root apt-get update && apt-get download -o APT::Sandbox::User=root "${debs[@]}"; }
   for file in *.deb; do dpkg-deb -x "$file" . && rm "$file"; done

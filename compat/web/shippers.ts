@@ -60,6 +60,11 @@ async function throughDaemon(topic: string, daemon: Daemon, numbers = NUMBERS): 
   await daemon.kill();
 }
 
+async function count(topic: string, query: object): Promise<number> {
+  const init = { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify({ query }) };
+  return ((await (await fetch(`${url}/${topic}/_count`, init)).json()) as { count: number }).count;
+}
+
 const startRsyslog = (name: string, port: string): Promise<Daemon> =>
   Daemon.rsyslog(join(directory.path, name), fromGuide('module(load="omelasticsearch")', port));
 const startSyslogNg = (name: string, port: string): Promise<Daemon> =>
@@ -107,6 +112,42 @@ const PROGRAMS: Readonly<Record<string, () => Promise<void>>> = {
     for (const n of NUMBERS) provider.getLogger('shop').emit({ body: `line ${n} ä`, attributes: { n } });
     await provider.shutdown();
     equal(await arrived('otel-json', NUMBERS), 0, 'repeated lines');
+  },
+  async 'winston with its defaults'() {
+    const load = createRequire(`${TOOLS}/`);
+    const transport = new (load('winston-elasticsearch').ElasticsearchTransport)({ clientOpts: { node: url } });
+    const logger = load('winston').createLogger({ transports: [transport] });
+    for (const n of NUMBERS) logger.info(`line ${n} ä`, { n });
+    try {
+      equal(await arrived('logs-daily', NUMBERS), 0, 'repeated lines');
+    } finally {
+      await transport.bulkWriter.stop();
+    }
+  },
+  async "OpenTelemetry's Collector with both exporters"() {
+    const exporters = fromGuide('exporters:', portOf(cluster.nodes[0]!));
+    const collector = await Daemon.collector(join(directory.path, 'collector'), exporters);
+    daemons.push(collector);
+    const sentMs = Date.now() - 3_600_000;
+    const resourceLogs = NUMBERS.map((n) => ({
+      resource: { attributes: [{ key: 'service.name', value: { stringValue: n < 100 ? 'cart' : 'valkey-cart' } }] },
+      scopeLogs: [{ logRecords: [{ timeUnixNano: `${sentMs}123456`, body: { stringValue: `line ${n} ä` } }] }],
+    }));
+    const init = {
+      method: 'POST',
+      headers: { 'content-type': 'application/json' },
+      body: JSON.stringify({ resourceLogs }),
+    };
+    equal((await fetch(`http://127.0.0.1:${collector.port}/v1/logs`, init)).status, 200, 'the status of the Collector');
+    for (const [topic, service] of [
+      ['collector', 'resource.service.name'],
+      ['logs-generic.otel-default', 'resource.attributes.service.name'],
+    ] as const) {
+      equal(await arrived(topic, NUMBERS), 0, `repeated lines in ${topic}`);
+      const filter = [{ term: { [service]: 'cart' } }, { term: { timestamp: sentMs } }];
+      equal(await count(topic, { bool: { filter } }), 100, `the lines of one service and time in ${topic}`);
+    }
+    await collector.kill();
   },
 };
 

@@ -1,4 +1,4 @@
-/** rsyslog and syslog-ng, as `compat/setup.sh shippers` has unpacked them. Each reads lines from a port of its own. */
+/** rsyslog, syslog-ng and the Collector, as `compat/setup.sh shippers` has installed them. Each reads lines from a port of its own. */
 import { once } from 'node:events';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
@@ -20,10 +20,11 @@ export function fromGuide(start: string, port: string): string {
   const blocks = readFileSync(join(repositoryRoot, 'docs/collect-logs.md'), 'utf8').split(/```\w*\n/);
   const block = blocks.find((each) => each.startsWith(start));
   expect(block !== undefined, `the guide has no block that begins with ${start}`);
-  return block.replace('localhost', '127.0.0.1').replace('11092', port);
+  return block.replaceAll('localhost', '127.0.0.1').replaceAll('11092', port);
 }
 
 export class Daemon extends ServerProcess {
+  port = 0;
   #socket: Socket | undefined;
 
   static async rsyslog(folder: string, output: string): Promise<Daemon> {
@@ -42,6 +43,19 @@ export class Daemon extends ServerProcess {
     }));
   }
 
+  /** Takes OTLP over HTTP, and sends it to all exporters. */
+  static async collector(folder: string, exporters: string): Promise<Daemon> {
+    const names = Array.from(exporters.matchAll(/^ {2}(\w+):/gm), ([, name]) => name);
+    const service = {
+      telemetry: { metrics: { level: 'none' } },
+      pipelines: { logs: { receivers: ['otlp'], exporters: names } },
+    };
+    return Daemon.#start(folder, 'otelcol', (port, file) => ({
+      config: `receivers: {otlp: {protocols: {http: {endpoint: "127.0.0.1:${port}"}}}}\n${exporters}service: ${JSON.stringify(service)}\n`,
+      parameters: ['--config', `file:${file}`],
+    }));
+  }
+
   static async #start(
     folder: string,
     program: string,
@@ -52,6 +66,7 @@ export class Daemon extends ServerProcess {
     const { config, parameters } = plan(port, file);
     writeFileSync(file, config);
     const daemon = new Daemon(join(folder, 'log'));
+    daemon.port = port;
     daemon.spawn({ program: join(TOOLS, 'usr/sbin', program), parameters: [...parameters], environment });
     await until(20_000, `${program} listens`, () => {
       expect(daemon.running, `${program} has ended: ${daemon.logTail()}`);
