@@ -99,6 +99,7 @@ test('tab-separated text has no quoting unless all its quotes enclose cells', as
   assert.match((await read(sheet('"a"', 'b'))).warnings, /Quotes around cells are removed/);
   const ambiguous = sheet('"Never again', 'size 15"');
   await assert.rejects(read(ambiguous), /the quote in line 2 may be text.*the option quotes/);
+  await assert.rejects(read(ambiguous.replace('fine\t4', 'fine\t4\t')), /the quote in line 2 may be text/);
   assert.equal((await reviews(ambiguous, { quotes: 'text' })).length, 3);
   assert.equal((await reviews(ambiguous, { quotes: 'enclose' })).length, 1);
   await assert.rejects(read('"a,b\n1,2\n'), /line 1: a quote is not closed/);
