@@ -87,7 +87,7 @@ s3_server() {
 
 # Microsoft's emulator of Blob Storage; only when it is asked for.
 azurite() {
-  local package=azurite@3.37.0
+  local package=azurite@3.38.0
   fresh azurite "$package" && return 0
   rm -rf "$cache/azurite"
   npm install --prefix "$cache/azurite" --silent --ignore-scripts --no-audit --no-fund "$package"
@@ -156,7 +156,7 @@ iceberg() {
 # elasticdump, ElastAlert and eland. The last two need different versions of Elasticsearch's client.
 search_programs() {
   need micromamba 'install it from conda-forge'
-  local source=$here/web/search-programs target=$cache/search-programs dump=elasticdump@6.125.1 stamp
+  local source=$here/web/search-programs target=$cache/search-programs dump=elasticdump@6.131.1 stamp
   stamp=$(digest "$source/elastalert.txt" "$source/eland.txt")-$dump-$python
   if ! fresh search-programs "$stamp"; then
     rm -rf "$target"
@@ -246,7 +246,7 @@ java_clients() {
     rm -rf "$jars"
     mvn -q -B -f "$here/clients/java/pom.xml" dependency:copy-dependencies -DoutputDirectory="$jars"
     # Clients of an older release, which use the first transaction protocol.
-    mvn -q -B dependency:copy -Dartifact=org.apache.kafka:kafka-clients:3.9.1 -DoutputDirectory="$cache/java/older"
+    mvn -q -B dependency:copy -Dartifact=org.apache.kafka:kafka-clients:3.9.2 -DoutputDirectory="$cache/java/older"
     done_with jars "$stamp"
   fi
   stamp=$stamp-$(digest "$here"/clients/java/src/*.java)

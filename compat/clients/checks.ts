@@ -461,7 +461,7 @@ export const allClients: readonly Client[] = [
   {
     name: 'java-clients-3.9',
     language: 'Java, Apache Kafka 3.9: the first transaction protocol',
-    version: ['echo', '3.9.1'],
+    version: ['echo', '3.9.2'],
     command: olderJava,
     folder: join(clients, 'java'),
     checks: ['transaction-fencing'],

@@ -21,7 +21,7 @@ interface ToolOptions {
 /** Starts a tool, which the caller can stop or wait for. */
 export function launch(name: string, parameters: readonly string[], { input = '', bare = false }: ToolOptions = {}) {
   const [program = '', ...options] = java;
-  const mainClass = name.startsWith('kafka.') ? name : `org.apache.kafka.tools.${name}`;
+  const mainClass = `org.apache.kafka.tools.${name}`;
   const server = bare ? [] : ['--bootstrap-server', bootstrap];
   const child = spawn(program, [...options, mainClass, ...server, ...parameters]);
   let output = '';

@@ -108,7 +108,7 @@ runCheck({
   },
 
   'configs-tool': async () => {
-    const command = 'kafka.admin.ConfigCommand';
+    const command = 'ConfigCommand';
     const topic = await createTopic('configs');
     const entity = ['--entity-type', 'topics', '--entity-name', topic];
     await succeeds(command, [

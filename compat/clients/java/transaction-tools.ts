@@ -46,8 +46,8 @@ export const transactionTools: Readonly<Record<string, () => Promise<void>>> = {
     const group = unique('share');
     const entity = ['--entity-type', 'groups', '--entity-name', group];
     const settings = 'share.auto.offset.reset=earliest,share.delivery.count.limit=3';
-    await succeeds('kafka.admin.ConfigCommand', ['--alter', ...entity, '--add-config', settings]);
-    contains(await succeeds('kafka.admin.ConfigCommand', ['--describe', ...entity]), ['share.delivery.count.limit=3']);
+    await succeeds('ConfigCommand', ['--alter', ...entity, '--add-config', settings]);
+    contains(await succeeds('ConfigCommand', ['--describe', ...entity]), ['share.delivery.count.limit=3']);
     await fill(topic, numbered(20));
     const consumer = launch('consumer.ConsoleShareConsumer', ['--topic', topic, '--group', group]);
     await until(40, '20 records', () => new Set(consumer.output().match(/^v\d+$/gm)).size === 20);

@@ -107,7 +107,7 @@ export const tools: Readonly<Record<string, Scenario>> = {
       const parameters = ['--create', '--topic', 'moving', '--replica-assignment', '1,2'];
       await kafkaTool(cluster.bootstrap, 'TopicCommand', parameters);
       // With min.insync.replicas=2, a topic with one replica would reject all records.
-      await kafkaTool(cluster.bootstrap, 'kafka.admin.ConfigCommand', [
+      await kafkaTool(cluster.bootstrap, 'ConfigCommand', [
         ...['--alter', '--entity-type', 'topics', '--entity-name', 'moving', '--add-config', 'min.insync.replicas=1'],
       ]);
       const racks = ['rack-1', 'rack-2'];
@@ -144,7 +144,7 @@ export const tools: Readonly<Record<string, Scenario>> = {
       stage.tell(`6 MB at 250 kB/s in ${ms(took)}`);
       expect(took > 12_000, `the move took only ${ms(took)}`);
       for (const entity of [topic, ['--broker', '2']]) {
-        const settings = await kafkaTool(cluster.bootstrap, 'kafka.admin.ConfigCommand', ['--describe', ...entity]);
+        const settings = await kafkaTool(cluster.bootstrap, 'ConfigCommand', ['--describe', ...entity]);
         expect(!settings.includes('throttled'), `a throttle is left: ${settings}`);
       }
     },
@@ -183,10 +183,10 @@ export const tools: Readonly<Record<string, Scenario>> = {
       await kafkaTool(cluster.bootstrap, 'TopicCommand', create);
       const alter = async (entity: readonly string[], config: string): Promise<void> => {
         const parameters = [...entity, '--alter', '--add-config', config];
-        await kafkaTool(cluster.node(1).bootstrap, 'kafka.admin.ConfigCommand', parameters);
+        await kafkaTool(cluster.node(1).bootstrap, 'ConfigCommand', parameters);
       };
       const shown = (node: number, entity: readonly string[]): Promise<string> =>
-        kafkaTool(cluster.node(node).bootstrap, 'kafka.admin.ConfigCommand', [...entity, '--describe']);
+        kafkaTool(cluster.node(node).bootstrap, 'ConfigCommand', [...entity, '--describe']);
       const topic = ['--entity-type', 'topics', '--entity-name', 'set'];
       await alter(topic, 'retention.ms=123456');
       const all = ['--entity-type', 'brokers', '--entity-default'];

@@ -63,7 +63,7 @@ export async function kafkaTool(
 /** The same, but returns the result even if the tool fails. */
 export function tryKafkaTool(bootstrap: string, name: string, parameters: readonly string[], input = ''): Promise<Run> {
   const [program = '', ...options] = java;
-  const mainClass = name.startsWith('kafka.') ? name : `org.apache.kafka.tools.${name}`;
+  const mainClass = `org.apache.kafka.tools.${name}`;
   return runProgram(program, [...options, mainClass, '--bootstrap-server', bootstrap, ...parameters], { input });
 }
 
