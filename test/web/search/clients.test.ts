@@ -104,6 +104,9 @@ test('options that would choose fewer records are refused, and sizes have the un
       assert.equal((await web.request(`${path}?${option}`)).status, status, `${path}?${option}`);
   const [row] = (await web.request('/_cat/indices/logs?format=json&bytes=gb')).body;
   assert.equal(row['store.size'], '0');
+  const [sizes] = (await web.request('/_cat/indices/logs?format=json&bytes=b')).body;
+  assert.ok(Number(sizes['store.size']) > Number(sizes['index.size']), 'the size includes the log');
+  assert.equal(sizes['remote.size'], '');
   assert.equal((await web.request('/_cat/indices?bytes=many')).status, 400);
 });
 
