@@ -74,7 +74,7 @@ export interface BrokerOptions {
 type OutsideUser = Pick<Principal, 'name' | 'groups'> & { readonly host: string };
 
 interface Logins {
-  readonly users: Pick<ClusterUsers, 'hasPassword' | 'passwordsOf' | 'secret' | 'sha256Credential'>;
+  readonly users: Pick<ClusterUsers, 'hasPassword' | 'passwordsOf' | 'secret' | 'sha256Credentials'>;
   readonly sessions: ConsoleSessions;
   readonly addresses: Pick<StatedAddresses, 'key'>;
 }

@@ -50,7 +50,9 @@ export { PlainExchange } from './sasl/plain.ts';
 export {
   isScramPassword,
   madeUpCredential,
+  PREPARED_MECHANISM,
   passwordSpellings,
+  preparedPassword,
   SCRAM_ITERATIONS_DEFAULT,
   SCRAM_ITERATIONS_MAX,
   SCRAM_ITERATIONS_MIN,

@@ -7,6 +7,7 @@ import {
 } from '../../protocol/index.ts';
 import {
   jaasPasswordNotice,
+  PREPARED_MECHANISM,
   SCRAM_ITERATIONS_MAX,
   SCRAM_ITERATIONS_MIN,
   type ScramCredential,
@@ -74,6 +75,10 @@ async function apply(
   secureFolder: string,
 ): Promise<Refusal> {
   if (name === '') return refusal(ErrorCode.UNACCEPTABLE_CREDENTIAL, 'Username must not be empty');
+  if (mechanism === PREPARED_MECHANISM && credential !== null)
+    return (
+      (await refusalOf(() => users.setPrepared(name, credential('SCRAM-SHA-256')))) ?? refusal(ErrorCode.NONE, null)
+    );
   const scram = (Object.keys(ScramMechanism) as ScramName[]).find((each) => ScramMechanism[each] === mechanism);
   if (scram === undefined) return refusal(ErrorCode.UNSUPPORTED_SASL_MECHANISM, 'Unknown SCRAM mechanism');
   if (iterations < SCRAM_ITERATIONS_MIN) return refusal(ErrorCode.UNACCEPTABLE_CREDENTIAL, 'Too few iterations');

@@ -1,8 +1,16 @@
 import { randomBytes } from 'node:crypto';
-import { type Controller, PrivateResource, PrivateStore, type PrivateStoreServices } from '../../metadata/index.ts';
+import {
+  ApiError,
+  type Controller,
+  PrivateResource,
+  PrivateStore,
+  type PrivateStoreServices,
+} from '../../metadata/index.ts';
+import { ErrorCode } from '../../protocol/index.ts';
 import {
   isScramPassword,
   madeUpCredential,
+  preparedPassword,
   readCredential,
   type ScramCredential,
   type ScramName,
@@ -13,6 +21,8 @@ import {
 /** The resource with what all nodes have in common. No user has an empty name. */
 const COMMON = '';
 const SECRET = 'secret';
+/** A user's key for the credential of PREPARED_MECHANISM. */
+const PREPARED = 'SASLprep';
 
 /** The users of the cluster with their passwords, salted, which are part of its metadata. */
 export class ClusterUsers {
@@ -42,20 +52,36 @@ export class ClusterUsers {
     return text === undefined ? undefined : readCredential(text);
   }
 
-  /** The SCRAM-SHA-256 credential of a password that a listener with these mechanisms accepts for the user. */
-  async sha256Credential(
-    user: string,
-    listener: string,
-    mechanisms: readonly string[],
-  ): Promise<ScramCredential | undefined> {
+  /**
+   * The SCRAM-SHA-256 credentials of a password that a listener with these mechanisms accepts for the user: that of the
+   * password as it is, and after SASLprep if that differs.
+   */
+  async sha256Credentials(user: string, listener: string, mechanisms: readonly string[]): Promise<ScramCredential[]> {
     const name = 'SCRAM-SHA-256';
-    const stored = this.credential(user, name);
-    if (stored !== undefined && mechanisms.includes(name)) return stored;
-    if (!mechanisms.includes('PLAIN')) return undefined;
+    const stored = this.#storedSha256(user);
+    if (stored.length > 0 && mechanisms.includes(name)) return stored;
+    if (!mechanisms.includes('PLAIN')) return [];
     const configured = this.#configured.get(listener)?.get(user);
     if (configured === undefined) return stored;
     const { iterations, salt } = madeUpCredential(this.secret, user);
-    return configured === '' ? undefined : scramCredentialLater(name, configured, iterations, salt);
+    const spellings = configured === '' ? [] : [...new Set([configured, preparedPassword(configured)])];
+    return Promise.all(spellings.map((password) => scramCredentialLater(name, password, iterations, salt)));
+  }
+
+  #storedSha256(user: string): ScramCredential[] {
+    const [plain, text] = [this.credential(user, 'SCRAM-SHA-256'), this.#store.get(user, PREPARED)];
+    if (plain === undefined) return [];
+    const prepared = text === undefined ? undefined : readCredential(text);
+    // With another salt it is of a former password, which a node of an earlier release has replaced.
+    return prepared?.salt.equals(plain.salt) ? [plain, prepared] : [plain];
+  }
+
+  /** Adds the credential of a password after SASLprep. Rejects with ApiError. */
+  async setPrepared(user: string, credential: ScramCredential): Promise<void> {
+    const plain = this.credential(user, 'SCRAM-SHA-256');
+    if (plain?.salt.equals(credential.salt) !== true || plain.iterations !== credential.iterations)
+      throw new ApiError(ErrorCode.UNACCEPTABLE_CREDENTIAL, `The password of ${user} has just changed: set it again`);
+    await this.#store.put(user, new Map([[PREPARED, writeCredential(credential)]]));
   }
 
   /** Sets a password, or deletes it with null. Rejects with ApiError. */
@@ -64,7 +90,10 @@ export class ClusterUsers {
       // Another node may do the same now: the first one counts.
       await this.#store.swap(COMMON, [[SECRET, null]], [[SECRET, this.#ownSecret.toString('base64')]]);
     }
-    const changes = new Map([[mechanism, credential === null ? null : writeCredential(credential)]]);
+    const changes = new Map<string, string | null>([
+      [mechanism, credential === null ? null : writeCredential(credential)],
+    ]);
+    if (mechanism === 'SCRAM-SHA-256' && this.#store.get(user, PREPARED) !== undefined) changes.set(PREPARED, null);
     await this.#store.put(user, changes);
   }
 

@@ -4,6 +4,8 @@ import { describeUserScramCredentialsApi } from '../../protocol/generated/descri
 import { ErrorCode } from '../../protocol/index.ts';
 import {
   jaasPasswordNoticeIn,
+  PREPARED_MECHANISM,
+  preparedPassword,
   SCRAM_ITERATIONS_DEFAULT,
   ScramMechanism,
   type ScramName,
@@ -46,21 +48,34 @@ export async function changePasswords(
   // user only once.
   for (const scram of NAMES.filter((each) => known?.includes(each) ?? true)) {
     const mechanism = ScramMechanism[scram];
+    const salt = randomBytes(20);
     const change =
       password === null
         ? { deletions: [{ name, mechanism }], upsertions: [] }
-        : { deletions: [], upsertions: [{ name, mechanism, ...salted(scram, password) }] };
+        : { deletions: [], upsertions: [{ name, mechanism, ...salted(scram, password, salt) }] };
     const { results } = await client.ask(alterUserScramCredentialsApi, change);
     const { errorCode, errorMessage } = results[0]!;
     const isAbsent = known === undefined && errorCode === ErrorCode.RESOURCE_NOT_FOUND;
     if (errorCode !== ErrorCode.NONE && !isAbsent) throw new KafkaError(errorCode, errorMessage);
     notice ??= jaasPasswordNoticeIn(errorMessage);
+    if (scram === 'SCRAM-SHA-256' && password !== null) await setPrepared(client, name, password, salt);
   }
   return notice;
 }
 
-function salted(name: ScramName, password: string) {
+async function setPrepared(client: KafkaClient, name: string, password: string, salt: Buffer): Promise<void> {
+  const prepared = preparedPassword(password);
+  if (prepared === password) return;
+  const upsertions = [{ name, mechanism: PREPARED_MECHANISM, ...salted('SCRAM-SHA-256', prepared, salt) }];
+  const { results } = await client.ask(alterUserScramCredentialsApi, { deletions: [], upsertions });
+  const { errorCode, errorMessage } = results[0]!;
+  // Kafka has no PostgreSQL port, and does not know the mechanism.
+  if (errorCode !== ErrorCode.NONE && errorCode !== ErrorCode.UNSUPPORTED_SASL_MECHANISM)
+    throw new KafkaError(errorCode, errorMessage);
+}
+
+function salted(name: ScramName, password: string, salt: Buffer) {
   const [bytes, hash] = name === 'SCRAM-SHA-256' ? ([32, 'sha256'] as const) : ([64, 'sha512'] as const);
-  const [salt, iterations] = [randomBytes(20), SCRAM_ITERATIONS_DEFAULT];
+  const iterations = SCRAM_ITERATIONS_DEFAULT;
   return { iterations, salt, saltedPassword: pbkdf2Sync(password, salt, iterations, bytes, hash) };
 }

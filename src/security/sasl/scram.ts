@@ -27,6 +27,20 @@ export function passwordSpellings(password: string): readonly string[] {
   return [...new Set([password, password.normalize('NFKC')])];
 }
 
+/**
+ * PostgreSQL's clients salt a password after SASLprep (RFC 4013), and Kafka's as it is. Where that differs, a user has a
+ * second credential for SCRAM-SHA-256, with the same salt. This code of Chronik's own sets it.
+ */
+export const PREPARED_MECHANISM = 101;
+
+/** SASLprep's mapping. A client that finds a prohibited character salts the password as it is. */
+export function preparedPassword(password: string): string {
+  const spaced = password.replaceAll(/[\p{Zs}\u200b]/gu, ' ');
+  return spaced
+    .replaceAll(/[\u00ad\u1806\u2060\ufeff]|\u034f|[\u180b-\u180d]|\u200c|\u200d|[\ufe00-\ufe0f]/g, '')
+    .normalize('NFKC');
+}
+
 /** Creates the credential for a password; `salt` and `iterations` are only given to check one. */
 export function scramCredential(
   name: ScramName,
@@ -93,6 +107,8 @@ export interface ScramOptions {
   readonly name: ScramName;
   /** Undefined if the user does not exist or has no password for this mechanism. */
   readonly credentialOf: (user: string) => ScramCredential | undefined;
+  /** Further credentials that are accepted. They have the salt and the iterations of the first. */
+  readonly others?: readonly ScramCredential[];
   /** This node's secret. Unknown users get a salt derived from it, so that nobody can find out which users exist. */
   readonly secret: Buffer;
 }
@@ -150,14 +166,16 @@ export class ScramExchange implements SaslExchange {
     if (credential === undefined)
       throw new SaslError(`there is no user ${user} with a password for ${this.#options.name}`);
     const text = `${signed},${withoutProof}`;
-    const signature = createHmac(hash, credential.storedKey).update(text).digest();
     const given = Buffer.from(proof!, 'base64');
-    if (given.length !== signature.length) throw new SaslError('the proof of the client has the wrong length');
-    const clientKey = Buffer.from(signature.map((byte, index) => byte ^ given[index]!));
-    if (!timingSafeEqual(createHash(hash).update(clientKey).digest(), credential.storedKey)) {
-      throw new SaslError(`the password of ${user} is wrong`);
-    }
-    const verifier = createHmac(hash, credential.serverKey).update(text).digest('base64');
+    if (given.length !== credential.storedKey.length)
+      throw new SaslError('the proof of the client has the wrong length');
+    const proven = [credential, ...(this.#options.others ?? [])].find(({ storedKey }) => {
+      const signature = createHmac(hash, storedKey).update(text).digest();
+      const clientKey = Buffer.from(signature.map((byte, index) => byte ^ given[index]!));
+      return timingSafeEqual(createHash(hash).update(clientKey).digest(), storedKey);
+    });
+    if (proven === undefined) throw new SaslError(`the password of ${user} is wrong`);
+    const verifier = createHmac(hash, proven.serverKey).update(text).digest('base64');
     return { kind: 'done', reply: Buffer.from(`v=${verifier}`), identity: { user } };
   }
 }

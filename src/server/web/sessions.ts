@@ -36,10 +36,13 @@ export function sessionAnswers(sources: SessionSources, listener: () => string):
     async scramCredential(user) {
       const mechanisms = splitList(config.listenerText(listener(), 'sasl.enabled.mechanisms'));
       const { users } = broker.logins();
-      const found = await users.sha256Credential(user, listener(), mechanisms);
+      const found = await users.sha256Credentials(user, listener(), mechanisms);
       const madeUp = madeUpCredential(users.secret, user);
       const isDisguised = !users.hasPassword(user) && madeUp.storedKey[0]! < 128;
-      return { credential: writeCredential(found ?? madeUp), isUsable: found !== undefined || isDisguised };
+      return {
+        credentials: (found.length > 0 ? found : [madeUp]).map(writeCredential),
+        isUsable: found.length > 0 || isDisguised,
+      };
     },
     findSession: async (secret) =>
       (await broker.logins().sessions.find(secret, (owner) => basisOf(sources, listener(), owner).basis)) ?? null,

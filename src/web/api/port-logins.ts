@@ -18,7 +18,9 @@ export interface PortLogins {
   /** Undefined if the port is not encrypted. `renew` keeps the certificate of a server current. */
   readonly tls: { readonly options: TlsOptions; renew(server: Server): void } | undefined;
   /** See the question of that name. */
-  scramCredential(user: string): Promise<{ readonly credential: ScramCredential; readonly isUsable: boolean }>;
+  scramCredential(
+    user: string,
+  ): Promise<{ readonly credentials: readonly ScramCredential[]; readonly isUsable: boolean }>;
   /**
    * Takes a password, or a proof of it that the caller has checked. Resolves with undefined if it is wrong. Rejects with
    * status 429 after too many guesses, and with 503.

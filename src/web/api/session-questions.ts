@@ -35,12 +35,12 @@ export interface SessionQuestions {
    */
   readonly openSession: { readonly parameter: SignedInUser; readonly answer: string };
   /**
-   * A user's credential for SCRAM-SHA-256, as text. If there is none, it is made up and matches no password. `isUsable`
+   * A user's credentials for SCRAM-SHA-256, as text. If there is none, one is made up and matches no password. `isUsable`
    * is false then, except for half of the names without any password, so that it does not tell which users exist.
    */
   readonly scramCredential: {
     readonly parameter: string;
-    readonly answer: { readonly credential: string; readonly isUsable: boolean };
+    readonly answer: { readonly credentials: readonly string[]; readonly isUsable: boolean };
   };
   readonly findSession: { readonly parameter: string; readonly answer: BrowserSession | null };
   /** False if other nodes may still accept the session. */

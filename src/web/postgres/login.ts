@@ -10,14 +10,20 @@ const Ask = { Password: 3, Sasl: 10, SaslContinue: 11, SaslFinal: 12 } as const;
 
 /** Asks the client for proof that it is this user. Throws SqlError. */
 export async function logIn(peer: Peer, logins: PortLogins, user: string): Promise<PortUser> {
-  const { credential, isUsable } = await logins.scramCredential(user);
+  const { credentials, isUsable } = await logins.scramCredential(user);
+  const [credential, others] = [credentials[0]!, credentials.slice(1)];
   const address = peer.socket.remoteAddress;
   // A user without such a credential may have another password.
   const asksPassword = logins.tls !== undefined && !isUsable;
   const attempt = async (): Promise<PortUser | undefined> => {
     if (asksPassword) return logins.logIn(address, user, (await ask(peer, int32(Ask.Password))).string());
     // The name in the exchange is empty: that of the first message counts.
-    const exchange = new ScramExchange({ name: MECHANISM, credentialOf: () => credential, secret: credential.salt });
+    const exchange = new ScramExchange({
+      name: MECHANISM,
+      credentialOf: () => credential,
+      others,
+      secret: credential.salt,
+    });
     const first = await ask(peer, int32(Ask.Sasl), MECHANISM, '');
     if (first.string() !== MECHANISM) throw protocolError(`the only SASL mechanism is ${MECHANISM}`);
     const challenge = exchange.next(first.sized() ?? Buffer.alloc(0)).reply;
@@ -25,7 +31,7 @@ export async function logIn(peer: Peer, logins: PortLogins, user: string): Promi
     const proof = last.bytes(last.left);
     const reply = replyTo(exchange, proof);
     // The password may have changed while the client was thinking.
-    const isCurrent = (await logins.scramCredential(user)).credential.storedKey.equals(credential.storedKey);
+    const isCurrent = (await logins.scramCredential(user)).credentials[0]!.storedKey.equals(credential.storedKey);
     const proven = await logins.logIn(address, user, {
       proof: proof.toString(),
       isRight: reply !== undefined && isCurrent,

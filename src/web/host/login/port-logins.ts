@@ -39,8 +39,8 @@ export class ConnectionLogins implements PortLogins {
   }
 
   async scramCredential(user: string): ReturnType<PortLogins['scramCredential']> {
-    const { credential, isUsable } = await this.#host.ownNode.ask('scramCredential', user);
-    return { credential: readCredential(credential), isUsable };
+    const { credentials, isUsable } = await this.#host.ownNode.ask('scramCredential', user);
+    return { credentials: credentials.map(readCredential), isUsable };
   }
 
   async logIn(address: string | undefined, user: string, given: string | Proof): Promise<PortUser | undefined> {
