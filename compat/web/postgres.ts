@@ -2,7 +2,7 @@
 // with the same rows. Each must print the same for both.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { inspect } from 'node:util';
 import pg from 'pg';
@@ -11,15 +11,21 @@ import { contains, expect, until } from '../../test/support/system/expect.ts';
 import { cacheRoot } from '../../test/support/system/paths.ts';
 import { startPostgres } from '../../test/support/system/postgres.ts';
 import { runProgram } from '../../test/support/system/tools.ts';
-import { rowsOf, TestPort } from '../../test/web/postgres/support/port.ts';
+import { compareDialects, compareStatements, missingSignatures } from '../../test/web/postgres/support/differential.ts';
+import { rowsOf, TestPort, textAnswers } from '../../test/web/postgres/support/port.ts';
+import { JOBS, JOBS_TABLE } from '../../test/web/postgres/support/statements.ts';
 import { readFlags } from '../support/flags.ts';
 import { printTotals } from '../support/verdict.ts';
 import { GRAFANA, METABASE } from './postgres/dashboards.ts';
 import { EXTREMES, orders, QUERIES, TABLE } from './postgres/data.ts';
 
-const { values } = readFlags({ '--only TEXT': 'only the clients whose name contains this text' });
+const { values } = readFlags({
+  '--only TEXT': 'only the clients whose name contains this text',
+  '--seed N': 'the seed of the generated queries',
+});
 const TOOLS = join(cacheRoot, 'postgres');
-const [HOST, USER, PASSWORD, DATABASE, ZONE] = ['127.0.0.1', 'reader', 'password of reader', 'shop', 'Europe/Berlin'];
+// SASLprep changes the password.
+const [HOST, USER, PASSWORD, DATABASE, ZONE] = ['127.0.0.1', 'reader', 'Größe´m²x of reader', 'shop', 'Europe/Berlin'];
 
 interface Target {
   readonly port: number;
@@ -96,6 +102,56 @@ async function interrupt(target: Target): Promise<string> {
   return 'cancelled';
 }
 
+/** The real PostgreSQL reads the target's table as a foreign one. */
+function foreignTable({ port, authority }: Target): Promise<string> {
+  const own = { port: postgres.port, authority: undefined };
+  return run(
+    own,
+    'psql',
+    '--no-psqlrc',
+    '--csv',
+    '--username=postgres',
+    '--set=ON_ERROR_STOP=1',
+    ...[
+      'begin',
+      'create extension postgres_fdw',
+      `create server s foreign data wrapper postgres_fdw
+        options (host '${HOST}', port '${port}', dbname '${DATABASE}', sslmode '${authority === undefined ? 'disable' : 'require'}')`,
+      `create user mapping for postgres server s options (user '${USER}', password '${PASSWORD}')`,
+      'create schema far',
+      'import foreign schema public limit to (orders) from server s into far',
+      QUERIES[0]!.replace('orders', 'far.orders'),
+      "select is_gift, count(*), sum(id / 2), avg(id) from far.orders where status like 'p%' and id = any('{0,5,15}') group by 1 order by 1",
+      "select a.id, b.status from far.orders a join far.orders b on b.id = a.id + 1 where a.placed < '2026-01-02' order by 1",
+      'select n, (select status from far.orders where id = n) from generate_series(0, 3) n',
+      'rollback',
+    ].map((each) => `--command=${each}`),
+  );
+}
+
+/** Generated expressions and whole queries, in a database that knows the letters of Unicode. */
+async function compareDialect(): Promise<string> {
+  const options = `-c TimeZone=${ZONE}`;
+  const owner = await chronik.connect({ port: postgres.port, ssl: false, user: 'postgres', database: 'postgres' });
+  await owner.query('create user admin');
+  await owner.query("create database dialect owner admin template template0 lc_ctype 'C.UTF-8'");
+  const theirs = await chronik.connect({
+    port: postgres.port,
+    ssl: false,
+    user: 'admin',
+    database: 'dialect',
+    options,
+  });
+  await theirs.query(JOBS_TABLE);
+  await chronik.send('jobs', JOBS);
+  const ours = await chronik.connect({ user: 'admin', password: chronik.adminPassword, options });
+  const both = [textAnswers(theirs), textAnswers(ours)] as const;
+  const { compared, differences, refusals } = await compareDialects(...both, Number(values.seed ?? 1), 3);
+  const problems = [...(await missingSignatures(...both)), ...(await compareStatements(...both)), ...differences];
+  expect(problems.length === 0, problems.join('\n  '));
+  return `${compared} equal answers, ${refusals.length} refused`;
+}
+
 const CLIENTS: Readonly<Record<string, (target: Target) => Promise<string>>> = {
   psql: (target) =>
     psql(target, [
@@ -106,12 +162,16 @@ const CLIENTS: Readonly<Record<string, (target: Target) => Promise<string>>> = {
       "select id from orders where status ~ 'ai' and id = any('{1,2,3,4}') order by id",
       ...QUERIES,
       EXTREMES,
+      ...['', 'csv header'].map((options) => `\\copy (${QUERIES[0]}) to stdout ${options}`),
       '\\set FETCH_COUNT 1000',
       QUERIES[0]!,
     ]),
   'psql with Ctrl-C': interrupt,
   'psycopg, SQLAlchemy, pandas and asyncpg': (target) =>
     run(target, join(TOOLS, 'venv/bin/python'), join(import.meta.dirname, 'postgres/drivers.py'), json),
+  'polars with connectorx and ADBC': (target) =>
+    run(target, join(TOOLS, 'venv/bin/python'), join(import.meta.dirname, 'postgres/frames.py')),
+  postgres_fdw: foreignTable,
   JDBC(target) {
     const { PGSSLMODE, PGSSLROOTCERT = '' } = environmentOf(target);
     const options = new URLSearchParams({
@@ -134,6 +194,9 @@ const CLIENTS: Readonly<Record<string, (target: Target) => Promise<string>>> = {
   },
   'node-postgres': nodePostgres,
   pgx: (target) => run(target, join(TOOLS, 'pgx'), lines),
+  // As Superset 6.1 has generated them for charts with a time range.
+  'the queries of Superset': (target) =>
+    psql(target, JSON.parse(readFileSync(join(import.meta.dirname, 'postgres/superset.json'), 'utf8'))),
   'queries like those of Grafana': (target) => psql(target, GRAFANA),
   'queries like those of Metabase': (target) => psql(target, METABASE),
 };
@@ -182,9 +245,10 @@ async function compare(client: (target: Target) => Promise<string>): Promise<str
 const counts = { passed: 0, failed: 0 };
 try {
   await fill();
-  for (const [name, client] of Object.entries(CLIENTS)) {
+  const checks = Object.entries(CLIENTS).map(([name, client]) => [name, () => compare(client)] as const);
+  for (const [name, check] of [...checks, ['generated queries', compareDialect] as const]) {
     if (!name.includes(values.only ?? '')) continue;
-    const outcome = await compare(client).catch((error: Error) => error);
+    const outcome = await check().catch((error: Error) => error);
     counts[typeof outcome === 'string' ? 'passed' : 'failed']++;
     console.log(typeof outcome === 'string' ? `ok      ${name}: ${outcome}` : `FAILED  ${name}: ${outcome.message}`);
   }

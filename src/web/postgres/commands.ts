@@ -1,21 +1,17 @@
 // Tells queries, which go to the engine, from the statements that concern only the connection.
-import { SqlError, stateError, type Token, tokensOf } from '../sql/index.ts';
-
-export interface Query {
-  readonly kind: 'query';
-  readonly sql: string;
-  /** Where it begins in the text that the client has sent. */
-  readonly start: number;
-  /** The highest number of a parameter. */
-  readonly parameterCount: number;
-}
+import { stateError, type Token, tokensOf } from '../sql/index.ts';
+import { type CopyFormat, copyFormat } from './copy.ts';
+import { type Query, Words } from './words.ts';
 
 export type Command =
   | Query
   | { readonly kind: 'empty' }
   /** It fails when its turn comes, after the statements before it. */
   | { readonly kind: 'refused'; readonly error: Error }
-  | { readonly kind: 'begin' | 'commit' | 'rollback' | 'nothing' | 'reset all' | 'discard all'; readonly tag: string }
+  /** Without a level: the connection's default. */
+  | { readonly kind: 'begin'; readonly tag: string; readonly isolation: string | undefined }
+  | { readonly kind: 'copy'; readonly query: Query; readonly format: CopyFormat }
+  | { readonly kind: 'commit' | 'rollback' | 'nothing' | 'reset all' | 'discard all'; readonly tag: string }
   | { readonly kind: 'savepoint' | 'release' | 'rollback to'; readonly tag: string; readonly name: string }
   /** Without a name: all of them. */
   | { readonly kind: 'deallocate' | 'close'; readonly tag: string; readonly name: string | undefined }
@@ -33,8 +29,8 @@ export type Command =
 
 const QUERIES = /^(select|with|from|values|table|\(|describe|desc|summarize|explain|pivot|unpivot)$/;
 const WRITES = /^(insert|update|delete|merge|truncate|create|alter|drop|grant|revoke|comment|vacuum|analyze|refresh)$/;
-const TRANSACTION_MODES = /^( ?(isolation level read (un)?committed|read only|read write|(not )?deferrable|,))*$/;
-const PARAMETERS_MAX = 65_535;
+const TRANSACTION_MODES =
+  /^( ?(isolation level (read (?:un)?committed|repeatable read)|read only|read write|(not )?deferrable|,))*$/;
 
 /** The statements of a text, without the empty ones. */
 export function* commandsOf(sql: string): Generator<Command, void> {
@@ -64,7 +60,7 @@ function readCommand(words: Words): Command {
   const first = words.next;
   if (words.skip('begin') || words.skip('start transaction')) {
     words.skip('work', 'transaction');
-    return withModes(words, { kind: 'begin', tag: first === 'begin' ? 'BEGIN' : 'START TRANSACTION' });
+    return { kind: 'begin', tag: first === 'begin' ? 'BEGIN' : 'START TRANSACTION', isolation: readModes(words) };
   }
   if (words.skip('commit', 'end', 'rollback', 'abort')) {
     words.skip('work', 'transaction');
@@ -74,8 +70,9 @@ function readCommand(words: Words): Command {
   }
   if (words.skip('savepoint')) return { kind: 'savepoint', tag: 'SAVEPOINT', name: words.name() };
   if (words.skip('release savepoint', 'release')) return { kind: 'release', tag: 'RELEASE', name: words.name() };
-  if (words.skip('set transaction', 'set session characteristics as transaction'))
-    return withModes(words, { kind: 'nothing', tag: 'SET' });
+  if (words.skip('set transaction')) return settingOfModes(words, 'transaction_isolation');
+  if (words.skip('set session characteristics as transaction'))
+    return settingOfModes(words, 'default_transaction_isolation');
   if (words.skip('set')) return readSet(words);
   if (words.skip('reset all')) return { kind: 'reset all', tag: 'RESET' };
   if (words.skip('reset'))
@@ -100,19 +97,28 @@ function readCommand(words: Words): Command {
     words.skip('from', 'in');
     return { kind: 'fetch', name: words.name(), count, isMove: first === 'move' };
   }
-  if (WRITES.test(first)) throw stateError('25006', 'only queries work here: nothing can be changed with SQL');
-  if (first === 'copy')
-    throw stateError('0A000', 'COPY is not supported', 'run the query, as in psql --csv -c "select …"');
+  if (words.skip('copy')) return readCopy(words);
+  if (WRITES.test(first)) throw readOnly();
   throw words.mistake();
 }
 
-function withModes(words: Words, command: Command): Command {
+function readOnly(): Error {
+  return stateError('25006', 'only queries work here: nothing can be changed with SQL');
+}
+
+function settingOfModes(words: Words, name: string): Command {
+  const text = readModes(words);
+  return text === undefined ? { kind: 'nothing', tag: 'SET' } : { kind: 'set', tag: 'SET', name, text, isLocal: false };
+}
+
+/** Returns the isolation level, if the modes have one. */
+function readModes(words: Words): string | undefined {
   const modes = words
     .rest()
     .map(({ text }) => text)
     .join(' ');
-  if (TRANSACTION_MODES.test(modes)) return command;
-  const hint = 'each query sees the records that were committed when it began, as with READ COMMITTED';
+  if (TRANSACTION_MODES.test(modes)) return /level (\w+ \w+)/.exec(modes)?.[1];
+  const hint = 'the highest isolation level is REPEATABLE READ';
   throw stateError('0A000', `transactions cannot have the mode ${modes.toUpperCase()}`, hint);
 }
 
@@ -147,77 +153,42 @@ function readDeclare(words: Words): Command {
   return { kind: 'declare', name, isHeld, query: words.query() };
 }
 
-/** The tokens of one statement, which are read from the left. */
-class Words {
-  readonly #sql: string;
-  readonly #tokens: readonly Token[];
-  #at = 0;
-
-  constructor(sql: string, tokens: readonly Token[]) {
-    this.#sql = sql;
-    this.#tokens = tokens;
+function readCopy(words: Words): Command {
+  const inner = words.next === '(' ? words.enclosed() : undefined;
+  if (inner !== undefined && !QUERIES.test(inner.next)) throw WRITES.test(inner.next) ? readOnly() : inner.mistake();
+  const query = inner?.query() ?? readTable(words);
+  if (words.next === 'from') throw readOnly();
+  if (!words.skip('to stdout')) throw stateError('0A000', 'COPY can write only to STDOUT', 'psql has \\copy for files');
+  words.skip('with');
+  const options = new Map<string, string>();
+  if (words.next === '(') {
+    const list = words.enclosed();
+    do options.set(list.name(), list.next === ',' || list.next === '' ? '' : list.any());
+    while (list.skip(','));
+    if (list.next !== '') throw list.mistake();
   }
-
-  /** The next keyword or sign. Empty at the end. */
-  get next(): string {
-    return this.#keywordAt(this.#at);
+  // The older syntax, which psql's users write.
+  while (words.next !== '') {
+    const name = words.skip('force quote') ? 'force_quote' : words.name();
+    if (name === 'csv' || name === 'binary') options.set('format', name);
+    else if (name === 'header') options.set(name, '');
+    else {
+      words.skip('as');
+      options.set(name, words.any());
+    }
   }
+  return { kind: 'copy', query, format: copyFormat(options) };
+}
 
-  /** Moves past the first of these phrases that follows. */
-  skip(...phrases: readonly string[]): boolean {
-    const follows = (phrase: readonly string[]): boolean =>
-      phrase.every((word, at) => this.#keywordAt(this.#at + at) === word);
-    const found = phrases.map((phrase) => phrase.split(' ')).find(follows);
-    this.#at += found?.length ?? 0;
-    return found !== undefined;
-  }
-
-  name(): string {
-    const token = this.#tokens[this.#at];
-    if (token?.kind !== 'word' && token?.kind !== 'name') throw this.mistake();
-    this.#at++;
-    return token.text;
-  }
-
-  number(): number | undefined {
-    const token = this.#tokens[this.#at];
-    return token?.kind === 'number' ? Number.parseInt(this.#tokens[this.#at++]!.text, 10) : undefined;
-  }
-
-  rest(): readonly Token[] {
-    const rest = this.#tokens.slice(this.#at);
-    this.#at = this.#tokens.length;
-    return rest;
-  }
-
-  /** The rest, as a query. */
-  query(moves = true): Query {
-    const { start } = this.#tokens[this.#at]!;
-    const numbers = this.#tokens.flatMap(({ kind, text }) => (kind === 'parameter' ? Number(text) : []));
-    const invalid = numbers.find((number) => number < 1 || number > PARAMETERS_MAX);
-    if (invalid !== undefined) throw stateError('42P02', `there is no parameter $${invalid}`);
-    if (moves) this.rest();
-    const parameterCount = numbers.reduce((highest, number) => Math.max(highest, number), 0);
-    return { kind: 'query', sql: this.#sql.slice(start, this.#tokens.at(-1)!.end), start, parameterCount };
-  }
-
-  mistake(): Error {
-    const token = this.#tokens[this.#at];
-    const place = token === undefined ? 'the end of the statement' : `"${this.#sql.slice(token.start, token.end)}"`;
-    const hint = this.#at === 0 ? 'begin with SELECT, FROM, WITH, DESCRIBE, SUMMARIZE or EXPLAIN' : undefined;
-    const position = token?.start ?? this.#tokens.at(-1)!.end;
-    return new SqlError({
-      status: 400,
-      type: 'QueryError',
-      sqlState: '42601',
-      message: `syntax error or unsupported statement at ${place}`,
-      hint,
-      position,
-    });
-  }
-
-  #keywordAt(index: number): string {
-    const token = this.#tokens[index];
-    return token === undefined ? '' : token.kind === 'word' || token.kind === 'sign' ? token.text : '?';
-  }
+/** The query for the table and the columns of a COPY. */
+function readTable(words: Words): Query {
+  const names = (from: Words, separator: string): string => {
+    const all: string[] = [];
+    do all.push(`"${from.name().replaceAll('"', '""')}"`);
+    while (from.skip(separator));
+    return all.join(separator);
+  };
+  const table = names(words, '.');
+  const columns = words.next === '(' ? names(words.enclosed(), ',') : '*';
+  return { kind: 'query', sql: `select ${columns} from ${table}`, start: 0, parameterCount: 0 };
 }

@@ -2,6 +2,7 @@ import { setImmediate } from 'node:timers/promises';
 import { counted, int32, message, protocolError, SqlError, stateError } from '../sql/index.ts';
 import { ChangedTypes, type Column, description, errorResponse, notice } from './backend.ts';
 import { type Command, commandsOf } from './commands.ts';
+import { CopyWriter } from './copy.ts';
 import { MESSAGE_BYTES_MAX, type Message, parseMessage } from './frontend.ts';
 import type { Peer } from './peer.ts';
 import { changeOf, type Result } from './result.ts';
@@ -88,7 +89,12 @@ export class Connection {
       return true;
     } catch (error) {
       const { text = '', command } = this.#statement ?? {};
-      const start = command?.kind === 'query' ? command.start : command?.kind === 'show' ? command.query.start : 0;
+      const start =
+        command?.kind === 'query'
+          ? command.start
+          : command !== undefined && 'query' in command
+            ? command.query.start
+            : 0;
       this.#session.transaction.fail();
       this.peer.write(errorResponse(error, 'ERROR', (position) => text.slice(0, start + position)));
       await this.peer.flush();
@@ -189,27 +195,46 @@ export class Connection {
     const { command } = portal.statement;
     assertAnnounced(portal, await this.#open(portal));
     if (command.kind === 'empty') return this.peer.write(message('I'));
+    if (command.kind === 'copy') return this.#copy(portal, command);
     if (command.kind === 'fetch') {
       const { result } = this.#session.portals.get(command.name);
-      const count = result === undefined ? 0 : await this.#send(result, command.count, command.isMove);
+      const count =
+        result === undefined
+          ? 0
+          : await this.#send(result, command.count, (bytes) => command.isMove || this.peer.write(bytes));
       return this.peer.write(message('C', `${command.isMove ? 'MOVE' : 'FETCH'} ${count}`));
     }
     if (portal.result === undefined) return this.peer.write(message('C', await this.#session.run(portal)));
-    const count = await this.#send(portal.result, rowsMax, false);
+    const count = await this.#send(portal.result, rowsMax, (bytes) => this.peer.write(bytes));
     this.peer.write(
       count === rowsMax ? message('s') : message('C', command.kind === 'show' ? 'SHOW' : `SELECT ${count}`),
     );
   }
 
+  async #copy(portal: Portal, { query, format }: Command & { readonly kind: 'copy' }): Promise<void> {
+    const binding = { ...portal.binding, resultFormats: [Number(format.format === 'binary')] };
+    const result = this.#session.resultOf({ ...portal.statement, command: query }, binding)!;
+    try {
+      await this.#use(result, () => result.open());
+      const writer = new CopyWriter(format, result.columns);
+      this.peer.write(writer.begin());
+      const count = await this.#send(result, Number.POSITIVE_INFINITY, (rows) => this.peer.write(writer.rows(rows)));
+      this.peer.write(writer.end());
+      this.peer.write(message('C', `COPY ${count}`));
+    } finally {
+      await result.close();
+    }
+  }
+
   /** Resolves with the number of rows. */
-  #send(result: Result, rowsMax: number, skips: boolean): Promise<number> {
+  #send(result: Result, rowsMax: number, write: (rows: Uint8Array) => unknown): Promise<number> {
     return this.#use(result, async () => {
       let count = 0;
       while (count < rowsMax) {
         const rows = await result.next(rowsMax - count);
         if (rows === undefined) break;
         count += rows.rowCount;
-        if (!skips) this.peer.write(rows.bytes);
+        write(rows.bytes);
         await this.#step();
       }
       return count;

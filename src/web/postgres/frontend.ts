@@ -44,6 +44,11 @@ export class Frames {
     return this.#length;
   }
 
+  /** The bytes that have not been taken. */
+  unread(): Buffer {
+    return this.#first(this.#length);
+  }
+
   push(chunk: Buffer): void {
     this.#chunks.push(chunk);
     this.#length += chunk.length;

@@ -48,9 +48,16 @@ export class Peer {
     }
   }
 
-  /** Stops reading, so that TLS can take over the socket. False if the client has sent more already. */
+  /** Waits for the first byte, and leaves it unread. */
+  async firstByte(): Promise<number> {
+    while (this.#frames.length === 0) await this.#event();
+    return this.#frames.unread()[0]!;
+  }
+
+  /** Stops reading, so that TLS can take over the socket. False if there are bytes that it will read first. */
   release(): boolean {
     this.socket.off('data', this.#onData).pause();
+    if (this.#frames.length > 0) this.socket.unshift(this.#frames.unread());
     return this.#frames.length === 0;
   }
 

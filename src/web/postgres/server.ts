@@ -17,6 +17,8 @@ const CONNECTIONS_MAX = 200;
 const USER_CONNECTIONS_MAX = 150;
 const LOGIN_MS_MAX = 30_000;
 const KEEP_ALIVE_MS = 60_000;
+/** The first byte of a client that begins with TLS, without asking for it. */
+const TLS_HANDSHAKE = 22;
 /** Options of the protocol, which a server may ignore if it says so. */
 const OPTION = '_pq_.';
 
@@ -94,6 +96,11 @@ export class PostgresServer {
   /** Answers the requests for encryption. Returns `tls` only if TLS has taken over the socket. */
   async #firstMessage(peer: Peer, isEncrypted: boolean): Promise<FirstMessage> {
     const asked = new Set<string>(isEncrypted ? ['tls', 'gss'] : []);
+    if (this.#tls !== undefined && !isEncrypted && (await peer.firstByte()) === TLS_HANDSHAKE) {
+      peer.release();
+      this.#tls.emit('connection', peer.socket);
+      return { kind: 'tls' };
+    }
     for (;;) {
       const first = parseFirstMessage((await peer.read(false, STARTUP_BYTES_MAX)).body);
       if (first.kind !== 'tls' && first.kind !== 'gss') return first;

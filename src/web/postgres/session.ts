@@ -1,13 +1,23 @@
 import type { PortUser } from '../api/index.ts';
-import { counted, type EngineQuery, message, type QueryEvent, runQuery, sized, stateError } from '../sql/index.ts';
+import {
+  counted,
+  type EngineQuery,
+  message,
+  type QueryEvent,
+  runQuery,
+  sessionZone,
+  sized,
+  stateError,
+} from '../sql/index.ts';
 import type { Column } from './backend.ts';
-import type { Command, Query } from './commands.ts';
+import type { Command } from './commands.ts';
 import type { Binding } from './frontend.ts';
 import { Named, PORTALS, STATEMENTS } from './named.ts';
 import { Result, type Source } from './result.ts';
 import type { Settings } from './settings.ts';
 import type { SpoolSpace } from './spool.ts';
 import { Transaction } from './transaction.ts';
+import type { Query } from './words.ts';
 
 export const UNBOUND: Binding = { values: [], valueFormats: [], resultFormats: [] };
 
@@ -30,8 +40,9 @@ export class Portal {
   readonly binding: Binding;
   /** Set when the query begins. */
   result: Result | undefined;
-  /** It outlasts its transaction. */
+  /** It outlasts its transaction, if that commits. */
   isHeld = false;
+  isCommitted = false;
 
   constructor(statement: Statement, binding: Binding) {
     this.statement = statement;
@@ -87,6 +98,7 @@ export class Session {
         throw command.error;
       case 'begin':
         transaction.status = 'T';
+        if (command.isolation !== undefined) settings.set('transaction_isolation', command.isolation, true);
         break;
       case 'commit':
       case 'rollback': {
@@ -131,13 +143,18 @@ export class Session {
 
   async endTransaction(isCommitted: boolean): Promise<void> {
     this.transaction.end(isCommitted);
-    await this.portals.removeAll(({ isHeld }) => isHeld);
+    await this.portals.removeAll((portal) => {
+      portal.isCommitted ||= isCommitted;
+      return portal.isHeld && portal.isCommitted;
+    });
   }
 
   #query({ sql }: Query, types: readonly number[], binding: Binding | undefined): Source {
     const { settings } = this;
     const { values, valueFormats, resultFormats } = binding ?? UNBOUND;
     const session = { user: settings.user, database: settings.database, settings: settings.shared };
+    const isRepeatable = this.transaction.status !== 'I' && settings.get('transaction_isolation') === 'repeatable read';
+    const snapshot = isRepeatable ? this.transaction.snapshot : undefined;
     const query: EngineQuery = {
       sql,
       parameters: [],
@@ -145,11 +162,16 @@ export class Session {
       rowsMax: null,
       bytesMax: Number.POSITIVE_INFINITY,
       allowsPartial: settings.get('chronik.allow_partial') === 'on',
-      timeZone: settings.get('TimeZone'),
-      postgres: { isDescription: binding === undefined, types, values, valueFormats, resultFormats, session },
+      timeZone: sessionZone(settings.get('TimeZone')),
+      postgres: { isDescription: binding === undefined, types, values, valueFormats, resultFormats, session, snapshot },
     };
     // The connection has a shorter time limit for each fetch.
-    return (signal) => runQuery(this.user.services, query, settings.timeoutMsMax, signal);
+    const { services } = this.user;
+    return async function* (signal) {
+      for await (const event of runQuery(services, query, settings.timeoutMsMax, signal))
+        if (event.kind === 'pinned') snapshot!.set(event.topic, event.pinned);
+        else yield event;
+    };
   }
 }
 

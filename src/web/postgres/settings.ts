@@ -1,6 +1,6 @@
 import { version } from '../../base/index.ts';
 import type { LiveConfig } from '../../config/index.ts';
-import { POSTGRES_VERSION, stateError, timeoutMsMax } from '../sql/index.ts';
+import { POSTGRES_VERSION, posixOffset, stateError, timeoutMsMax } from '../sql/index.ts';
 
 const UNITS: Readonly<Record<string, number>> = { d: 86_400_000, h: 3_600_000, min: 60_000, s: 1_000, ms: 1 };
 const TEXT_LENGTH_MAX = 63;
@@ -34,6 +34,14 @@ function choice(name: string, initial: string, pattern: RegExp, takes: string): 
   return { name, initial, read: (text) => (pattern.test(text) ? text : undefined), takes };
 }
 
+function isolation(name: string, initial: string): Definition {
+  const read = (text: string): string | undefined =>
+    /^(read (un)?committed|repeatable read)$/i.test(text)
+      ? text.toLowerCase().replace('uncommitted', 'committed')
+      : undefined;
+  return { name, initial, read, takes: 'read committed or repeatable read' };
+}
+
 const NEVER = /(?!)/;
 const DEFINITIONS: readonly Definition[] = [
   {
@@ -60,12 +68,7 @@ const DEFINITIONS: readonly Definition[] = [
     isShared: true,
   },
   {
-    ...choice(
-      'search_path',
-      '"$user", public',
-      /^(?=.{0,200}$)(?!.*\bchronik\b).*\bpublic\b/i,
-      'a list with public, and without chronik',
-    ),
+    ...choice('search_path', '"$user", public', /^(?=.{0,200}$)(?!.*\bchronik\b)/i, 'a list without chronik'),
     isShared: true,
   },
   choice('client_min_messages', 'notice', /^(debug[1-5]?|log|notice|warning|error)$/i, 'notice, warning or error'),
@@ -81,9 +84,9 @@ const DEFINITIONS: readonly Definition[] = [
   fixed('standard_conforming_strings', 'on', ON, true),
   fixed('bytea_output', 'hex', /^hex$/i),
   fixed('role', 'none', /^none$/i),
-  // Each statement sees what was committed when it began. PostgreSQL treats `read uncommitted` like that too.
-  fixed('transaction_isolation', 'read committed', /^read (un)?committed$/i),
-  fixed('default_transaction_isolation', 'read committed', /^read (un)?committed$/i),
+  // PostgreSQL treats `read uncommitted` like `read committed` too. Without a value, a transaction has the default.
+  isolation('transaction_isolation', ''),
+  isolation('default_transaction_isolation', 'read committed'),
   // Drivers ask for the right to write without needing it. The statement that would write is refused.
   fixed('transaction_read_only', 'on', SWITCH),
   fixed('default_transaction_read_only', 'on', SWITCH, true),
@@ -134,7 +137,8 @@ export class Settings {
   }
 
   get(name: string): string {
-    return this.changes.local.get(name) ?? this.changes.session.get(name) ?? this.#initial.get(name)!;
+    const value = this.changes.local.get(name) ?? this.changes.session.get(name) ?? this.#initial.get(name)!;
+    return name === 'transaction_isolation' ? value || this.get(`default_${name}`) : value;
   }
 
   get timeoutMs(): number {
@@ -151,7 +155,7 @@ export class Settings {
     const value = text === undefined ? this.#initial.get(name)! : this.#checked(name, text);
     const [session, local] = [new Map(this.changes.session), new Map(this.changes.local)];
     local.delete(name);
-    (isLocal ? local : session).set(name, value);
+    (isLocal || name === 'transaction_isolation' ? local : session).set(name, value);
     this.changes = { session, local };
   }
 
@@ -192,15 +196,13 @@ function readOptions(options: string): [string, string][] {
 }
 
 function readZone(text: string): string | undefined {
-  // An offset after a name counts westwards, as in POSIX and in the names of Etc. A number alone counts eastwards.
-  const [, prefix, hours] = /^(GMT|UTC)?([+-]?\d\d?)(?::00)?$/i.exec(text) ?? [];
-  const west = prefix === undefined && !text.includes(':') ? -Number(hours) : Number(hours);
-  const name = hours === undefined ? text : `Etc/GMT${west < 0 ? '' : '+'}${west}`;
+  // A number alone counts eastwards. With a name or a colon it counts westwards, as in POSIX.
+  const hours = /^[+-]?\d\d?$/.test(text) ? Number(text) : undefined;
+  if (hours === undefined && posixOffset(text) !== undefined)
+    return Math.abs(posixOffset(text)!) < 24 * 60 ? text.toUpperCase() : undefined;
   try {
-    const { timeZone } = new Intl.DateTimeFormat('en-US', { timeZone: name }).resolvedOptions();
-    if (!/^[a-z]/i.test(timeZone)) return undefined;
-    // Intl corrects the case, but also replaces names by older ones.
-    return timeZone === 'UTC' || timeZone.toLowerCase() === name.toLowerCase() ? timeZone : name;
+    const name = hours === undefined ? text : `Etc/GMT${hours > 0 ? '' : '+'}${-hours}`;
+    return /^[a-z][\w/+-]*$/i.test(name) ? Temporal.Now.zonedDateTimeISO(name).timeZoneId : undefined;
   } catch (error) {
     if (error instanceof RangeError) return undefined;
     throw error;

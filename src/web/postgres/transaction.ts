@@ -1,4 +1,4 @@
-import { stateError } from '../sql/index.ts';
+import { type Snapshot, stateError } from '../sql/index.ts';
 import type { Changes, Settings } from './settings.ts';
 
 const SAVEPOINTS_MAX = 1_000;
@@ -7,6 +7,8 @@ const SAVEPOINTS_MAX = 1_000;
 export class Transaction {
   /** As in the message ReadyForQuery: idle, in a transaction, or in one that has failed. */
   status: 'I' | 'T' | 'E' = 'I';
+  /** What the topics had when the transaction first read them, with REPEATABLE READ. */
+  snapshot: Snapshot = new Map();
   readonly #settings: Settings;
   /** The first one is the start of the transaction, also of the implicit one around statements outside of any. */
   #savepoints: { readonly name?: string; readonly changes: Changes }[];
@@ -27,6 +29,7 @@ export class Transaction {
     this.#settings.changes = { session, local: new Map() };
     this.#savepoints = [{ changes: this.#settings.changes }];
     this.status = 'I';
+    this.snapshot = new Map();
   }
 
   /** Throws SqlError, as do the next two. */

@@ -5,6 +5,7 @@ import { type DuckDBConnection, DuckDBInstance } from '@duckdb/node-api';
 import { boundValues } from './duck/bound-values.ts';
 import { DuckRows } from './duck/duck-rows.ts';
 import { functionsSql } from './duck/functions.ts';
+import { postgresFunctions } from './duck/postgres-functions.ts';
 import { topicScan } from './duck/topic-scan.ts';
 import type { DuckStart, FromDuck, ScanTable, ToDuck } from './duck/types.ts';
 
@@ -37,19 +38,24 @@ const connection = await instance.connect();
 connection.registerTableFunction(
   topicScan(tables, new Int32Array(start.signal), start.threads, (message, transfer) => tell(message, transfer)),
 );
+connection.registerScalarFunction(postgresFunctions);
 for (const setting of DIALECT) await connection.run(`set ${setting}`);
 await connection.run(functionsSql);
 // Keep the buffer of unsent rows small: the engine does not count their strings, which can be far larger.
 await connection.run("set streaming_buffer_size='64KB'");
 // From here on, queries cannot access files or the network, or change these settings. The exceptions are two folders,
 // which only our own statements name: syntax.ts allows no statement or table function that takes a path. The time zone
-// is set for each query.
+// and the arithmetic are set for each query.
 const folders = [start.outputFolder, start.linkFolder].flatMap((each) =>
   each === null ? [] : `'${each.replaceAll("'", "''")}/'`,
 );
 await connection.run(`set allowed_directories=[${folders.join(', ')}]`);
 await connection.run('set parquet_metadata_cache=true');
-for (const setting of ["allowed_configs=['TimeZone']", 'enable_external_access=false', 'lock_configuration=true'])
+for (const setting of [
+  "allowed_configs=['TimeZone', 'error_on_division_by_zero', 'ieee_floating_point_ops']",
+  'enable_external_access=false',
+  'lock_configuration=true',
+])
   await connection.run(`set ${setting}`);
 
 const rows = new DuckRows(connection, tell, start.memoryBytes);

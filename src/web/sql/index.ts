@@ -1,7 +1,8 @@
 export { timeoutMsMax } from './engines.ts';
 export { type QueryEvent, runQuery } from './hints.ts';
-export type { EngineQuery, PostgresRequest, PostgresSession, SqlColumn } from './messages.ts';
+export type { EngineQuery, PostgresRequest, PostgresSession, Snapshot, SqlColumn } from './messages.ts';
 export { sqlModule } from './module.ts';
+export { posixOffset, sessionZone } from './postgres/computed/zones.ts';
 export { POSTGRES_VERSION } from './postgres/server-version.ts';
 export { type Token, tokensOf } from './postgres/tokens.ts';
 export { typeFor } from './postgres/types.ts';

@@ -2,7 +2,7 @@ import type { ChannelMessage } from '../../base/index.ts';
 import type { ClusterAddress } from '../../client/index.ts';
 import type { TimeFields } from '../../config/index.ts';
 import type { SchemaMethods } from '../../schemas/index.ts';
-import type { ScanSource } from '../scan/index.ts';
+import type { ScanRange, ScanSource } from '../scan/index.ts';
 import type { InvalidFile, StoredPartition } from '../store/index.ts';
 
 /**
@@ -43,7 +43,17 @@ export interface PostgresRequest {
   readonly valueFormats: readonly number[];
   readonly resultFormats: readonly number[];
   readonly session: PostgresSession;
+  /** Set in a transaction with REPEATABLE READ. */
+  readonly snapshot?: Snapshot | undefined;
 }
+
+interface Pinned {
+  readonly topicId: string;
+  readonly ranges: readonly ScanRange[];
+}
+
+/** The records that each topic had when a transaction first read it. */
+export type Snapshot = Map<string, Pinned>;
 
 /** What the catalogue says about a connection. */
 export interface PostgresSession {
@@ -135,6 +145,8 @@ export type FromEngine =
   | { readonly kind: 'columns'; readonly columns: readonly SqlColumn[] }
   /** The OIDs of the parameters' types, in the description of a query. */
   | { readonly kind: 'parameters'; readonly types: readonly number[] }
+  /** The query is the first of its transaction that reads this topic. */
+  | { readonly kind: 'pinned'; readonly topic: string; readonly pinned: Pinned }
   /** The process is about to load PostgreSQL's catalogue, and needs more memory. */
   | { readonly kind: 'catalogue' }
   /** The number of offsets that each attempt may read, by topic. Sent before it begins. */

@@ -23,3 +23,6 @@ export function queryError(message: string, more: Partial<SqlFailure> = {}): Sql
 export function stateError(sqlState: string, message: string, hint?: string): SqlError {
   return queryError(message, { sqlState, hint });
 }
+
+/** Begins the engine's message for a failure in one of our functions, which follows as JSON. */
+export const OWN_FAILURE = 'chronik-failure ';

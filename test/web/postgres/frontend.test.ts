@@ -3,7 +3,9 @@ import { test } from 'node:test';
 import { commandsOf } from '../../../src/web/postgres/commands.ts';
 import { Frames, parseFirstMessage, parseMessage } from '../../../src/web/postgres/frontend.ts';
 import { message, SqlError, tokensOf } from '../../../src/web/sql/index.ts';
-import { bind as bindParameters } from '../../../src/web/sql/postgres/parameters.ts';
+import { Casts } from '../../../src/web/sql/postgres/dialect/casts.ts';
+import { Numerics } from '../../../src/web/sql/postgres/dialect/numerics.ts';
+import { parameterValue } from '../../../src/web/sql/postgres/parameters.ts';
 import { fc } from '../../support/fast-check.ts';
 import { bind, describe, execute, first, parse, STARTUP, SYNC } from './support/wire.ts';
 
@@ -97,7 +99,7 @@ test('a length beyond the limit is refused before the message has arrived', () =
     );
 });
 
-test('any bytes as a parameter of any type are bound or refused', async () => {
+test('any bytes as a parameter of any type stay within a literal, or are refused', async () => {
   const oids = [0, 16, 17, 20, 21, 25, 700, 701, 1001, 1016, 1082, 1083, 1184, 1186, 1231, 1700, 2950, 3802, 600];
   const texts = fc.string({ unit: fc.constantFrom(...'{},"\\ 1.eNULx') }).map((text) => Buffer.from(text));
   const values = fc.oneof(fc.uint8Array({ maxLength: 40 }), fc.uint8Array({ minLength: 8, maxLength: 8 }), texts);
@@ -113,8 +115,9 @@ test('any bytes as a parameter of any type are bound or refused', async () => {
         session,
       };
       refuses(() => {
-        const { sql } = bindParameters('$1', [...tokensOf('$1')], request);
-        assert.match(sql, /^[\w$():, '"[\]]+$/);
+        const { sql } = parameterValue(request, 1, new Casts(new Numerics(19)));
+        const outside = tokensOf(sql).flatMap(({ kind, text }) => (kind === 'string' ? [] : [text]));
+        assert.match([...outside].join(''), /^[\w():,.[\]]*$/);
       });
     }),
     { numRuns: 3_000 },

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { AclOperation } from '../../../src/api/index.ts';
-import { changePasswords, deleteAcls } from '../../../src/client/index.ts';
+import { changePasswords, deleteAcls, listUsers } from '../../../src/client/index.ts';
 import { alterUserScramCredentialsApi } from '../../../src/protocol/generated/alter-user-scram-credentials.ts';
 import { eventually } from '../../support/patience.ts';
 import { rowsOf, TestPort } from './support/port.ts';
@@ -61,6 +61,26 @@ describe('with TLS and ACLs', () => {
     assert.deepEqual(await rowsOf(other, 'select id from orders'), [['1']]);
     for (const client of [first, second]) void client.end();
     await Promise.all(ends);
+  });
+
+  test('a password works as it is, and after SASLprep, until it is changed', async () => {
+    const [password, prepared] = ['Größe´m²\u00adx', 'Größe \u0301m2x'];
+    await changePasswords(port.kafka, 'ida', password);
+    for (const each of [password, prepared]) await port.connect({ user: 'ida', password: each });
+    await changePasswords(port.kafka, 'ida', 'other');
+    await assert.rejects(port.connect({ user: 'ida', password: prepared }), { code: '28P01' });
+    await changePasswords(port.kafka, 'ida', password);
+    await changePasswords(port.kafka, 'ida', null);
+    assert.ok(!(await listUsers(port.kafka)).some(({ name }) => name === 'ida'));
+  });
+
+  test('a client may begin with TLS', async () => {
+    const direct = await port.connect({
+      user: 'admin',
+      password: port.adminPassword,
+      sslnegotiation: 'direct',
+    } as never);
+    assert.deepEqual(await rowsOf(direct, 'select 1'), [[1]]);
   });
 
   test('nothing is served without encryption', async () => {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type pg from 'pg';
-import { deleteTopics } from '../../../src/client/index.ts';
+import { deleteTopics, sendRecords } from '../../../src/client/index.ts';
 import { int32, message } from '../../../src/web/sql/index.ts';
 import { eventually } from '../../support/patience.ts';
 import { rowsOf, TestPort } from './support/port.ts';
@@ -16,6 +16,7 @@ let port: TestPort;
 let client: pg.Client;
 before(async () => {
   port = await TestPort.start('PLAINTEXT', { 'sql.queries.max': 1, 'sql.spill.bytes': 2 * 1024 * 1024 });
+  await port.server.createTopics(['keyed']);
   await port.send('orders', [
     {
       id: 1,
@@ -64,7 +65,7 @@ test('parameters are values, and get their types from the query', async () => {
     ]),
     [['1']],
   );
-  const computed = `select total * $1, $2 + id, ("at"::date - $3)::text, id * $4::int from orders where id = 1`;
+  const computed = `select total * $1, $2 + id, ("at"::date - $3::int)::text, id * $4::int from orders where id = 1`;
   assert.deepEqual(await rowsOf(client, computed, [0.5, 2 ** 40, 1, 3]), [
     [22.25, `${2 ** 40 + 1}`, '2026-03-28', '3'],
   ]);
@@ -78,6 +79,61 @@ test('parameters are values, and get their types from the query', async () => {
   assert.deepEqual([bodies[1]!.readInt32BE(2), bodies[1]!.readInt32BE(6)], [701, 1016]);
   const binary = await wire.ask(parse('select $1 + 1', '', [23]), bind('', '', [int32(41)], 1), execute(), SYNC);
   assert.equal(binary.bodies[2]!.readInt32BE(6), 42);
+});
+
+test('parameters get the types of their places, and are read in PostgreSQL’s formats', async () => {
+  const own = await port.connect({ options: '-c TimeZone=Europe/Berlin' });
+  await sendRecords(port.kafka, { topic: 'keyed', partition: 0 }, [
+    { key: Buffer.of(0, 255), value: Buffer.from('{"id":1}'), timestamp: 0 },
+  ]);
+  assert.deepEqual(await rowsOf(own, 'select id from keyed where _key = $1', ['\\x00ff']), [['1']]);
+  assert.deepEqual(
+    await rowsOf(own, 'select id from orders where "at" >= $1 and "at"::date = $2', [
+      '2026-03-29 +01',
+      '2026-03-29 +01',
+    ]),
+    [['1']],
+  );
+  using wire = await Wire.open(port.port);
+  const { bodies } = await wire.ask(
+    parse('select id from orders where _key like $1 and id > $2 limit $3'),
+    describe('S'),
+    SYNC,
+  );
+  assert.deepEqual(
+    [2, 6, 10].map((at) => bodies[1]!.readInt32BE(at)),
+    [25, 20, 20],
+  );
+});
+
+test('DuckDB’s additions work beside PostgreSQL’s rules', async () => {
+  for (const [sql, expected] of [
+    [
+      'from orders select id / 2 as half, count(*) group by all order by half desc',
+      [
+        ['1', '1'],
+        ['0', '1'],
+      ],
+    ],
+    [
+      "select list_transform([3, 4], x -> x / 2), list_filter(tags, lambda t: t ~ 'b'), len(tags) / 4 from orders where id = 1",
+      [[[1, 2], ['a b'], '0']],
+    ],
+    [
+      'select * replace (id / 2 as id) from (select id, customer.city from orders) qualify row_number() over (order by city desc) = 1',
+      [['1', null]],
+    ],
+    [
+      "select median(id), arg_max(total, id), round(max(total), 1), _value ->> '$.customer.city' as c from orders group by c order by c limit 1",
+      [[1, 44.5, 44.5, 'Oslo']],
+    ],
+    ['select customer.city from orders order by city', [['Oslo'], [null]]],
+    ["select max(columns('^(id|total)$')), 0x1F, {a: 7 / 2}.a from orders", [['2', 44.5, 31, 3]]],
+    ['select item.n / 2 from orders, unnest(items) u(item)', [['0']]],
+    ['select column_name from (describe select 7 / 2, id from orders)', [['?column?'], ['id']]],
+  ] as const)
+    assert.deepEqual(await rowsOf(client, sql), expected, sql);
+  assert.match(String(await rowsOf(client, 'explain select id / 2 from orders')), /\/\//);
 });
 
 test('LIKE has PostgreSQL’s escape character and #>> reads nested fields, but only through the port', async () => {
@@ -118,6 +174,9 @@ test('errors have a SQLSTATE and a position, and warnings are notices', async ()
     ['select * from nothing', '42P01'],
     ['select from where', '42601'],
     ["select 'x'::int", '22P02'],
+    ['select 1 / (id - id) from orders', '22012'],
+    ["select ('x' || id)::date from orders", '22P02'],
+    ["set time zone 'BST'", '22023'],
     ['select nothing(1)', '42883'],
     ['delete from orders', '25006'],
     ['with a as (select 1) insert into orders from a', '25006'],
@@ -150,6 +209,8 @@ test('settings apply, and follow their transaction', async () => {
   await assert.rejects(own.query('select 1'), { code: '25P02' });
   await own.query('rollback to a');
   assert.deepEqual(await rowsOf(own, 'show timezone'), [['Asia/Kolkata']]);
+  await own.query("set time zone '+05:30'");
+  assert.equal((await shown())![0], '2026-03-28 20:00:00.25-05:30');
   await own.query('rollback');
   assert.deepEqual(await rowsOf(own, 'show time zone'), [['Europe/Berlin']]);
   await own.query('set statement_timeout = 200');

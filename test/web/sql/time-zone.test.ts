@@ -49,6 +49,16 @@ test('buckets also take aggregates, and keep the type of a date', async () => {
   ]);
 });
 
+test('the difference of two instants is the time that has passed, also over a change of the clocks', async () => {
+  const jobs = `(select paid + to_hours(24 * 63) as started, paid + to_hours(24 * 65) as finished from orders)`;
+  const query = `select epoch(max(finished) - min(started)) / 3600 as hours, max(finished) - '2026-03-07 12:00' > interval 31 hours,
+    list_transform([max(finished)], t -> epoch(t - ?::timestamptz))[1] / 3600 as listed, 7 / 2 - 1 as other from ${jobs}`;
+  const [row] = await sql.rows(query, { ...NEW_YORK, parameters: ['2026-03-07 12:00'] });
+  assert.deepEqual(Object.values(row!), [48, true, 33.5, 2.5]);
+  const wrong = 'select paid - paid, nothing from orders';
+  assert.equal((await sql.ask(wrong, NEW_YORK)).body.position, wrong.indexOf('nothing'));
+});
+
 test('a query with a zone says that it cuts nanoseconds', async () => {
   const { body } = await sql.ask('select exact from orders', TOKYO);
   assert.deepEqual(body.rows, [{ exact: TIME }]);

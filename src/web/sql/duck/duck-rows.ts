@@ -57,7 +57,7 @@ export class DuckRows {
     try {
       if (run.format === 'parquet') await this.#writeFile(run);
       else if (run.format === 'none') await this.#compute(run);
-      else if (run.format === 'columns' || run.format === 'parameters') await this.#describe(run);
+      else if (run.format === 'columns') await this.#describe(run);
       else await this.#sendRows(run, run.format);
     } catch (error) {
       this.#tell({ kind: 'failed', error: (error as Error).message, prefixBytes: Buffer.byteLength(this.#prefix) });
@@ -87,10 +87,11 @@ export class DuckRows {
   async #sendRows(run: DuckRun, format: RowFormat): Promise<void> {
     const { rowsMax } = run;
     const isPlan = PLAN.test(run.sql);
+    const described = format === 'postgres' && !isPlan ? await this.#columnsOf(run.sql) : undefined;
     const result = isPlan ? await this.#plan(run) : await this.#stream(run);
     this.#result = result;
     // The last column only marks the end of the rows.
-    const names = result.columnNames().slice(0, isPlan ? undefined : -1);
+    const names = described?.map(({ name }) => name) ?? result.columnNames().slice(0, isPlan ? undefined : -1);
     const types = result.columnTypes().slice(0, names.length);
     const typeNames = types.map(format === 'postgres' ? exactTypeName : typeName);
     const writer =
@@ -125,33 +126,21 @@ export class DuckRows {
     this.#tell({ kind: 'end', rowCount: Math.min(position, rowsMax), isTruncated });
   }
 
-  /** Sends the columns or the parameters of a query without reading records. Omits parameters of unknown types. */
-  async #describe({ sql, parameters, format }: DuckRun): Promise<void> {
-    this.#prefix = PLAN.test(sql) ? '' : 'from (';
-    const text = PLAN.test(sql) ? sql : `${this.#prefix}${sql}) limit 0`;
-    const prepared = await this.#connection.prepare(text);
+  /** Sends the columns of a query without reading records. */
+  async #describe({ sql }: DuckRun): Promise<void> {
+    this.#tell({ kind: 'columns', columns: await this.#columnsOf(sql) });
+    this.#tell({ kind: 'end', rowCount: 0, isTruncated: false });
+  }
+
+  /** Unlike in the statement that streams a query, equal names have no suffix here. */
+  async #columnsOf(sql: string): Promise<SqlColumn[]> {
+    this.#prefix = '';
+    const prepared = await this.#connection.prepare(sql);
     try {
-      const known = (count: number, read: (index: number) => readonly [string, DuckDBType]): SqlColumn[] =>
-        Array.from({ length: count }, (_, index) => {
-          try {
-            const [name, type] = read(index);
-            return [{ name, type: exactTypeName(type) }];
-          } catch {
-            // The bindings throw for a type that the engine has not resolved.
-            return [];
-          }
-        }).flat();
-      let columns =
-        format === 'parameters'
-          ? known(prepared.parameterCount, (at) => [prepared.parameterName(at + 1), prepared.parameterType(at + 1)])
-          : known(prepared.columnCount, (at) => [prepared.columnName(at), prepared.columnType(at)]);
-      // Some functions are bound only once they have the values of their parameters.
-      if (format === 'columns' && columns.length < prepared.columnCount) {
-        const empty = await this.#connection.run(text, ...boundValues(parameters));
-        columns = known(empty.columnCount, (at) => [empty.columnName(at), empty.columnType(at)]);
-      }
-      this.#tell({ kind: 'columns', columns });
-      this.#tell({ kind: 'end', rowCount: 0, isTruncated: false });
+      return Array.from({ length: prepared.columnCount }, (_, at) => ({
+        name: prepared.columnName(at),
+        type: exactTypeName(prepared.columnType(at)),
+      }));
     } finally {
       prepared.destroySync();
     }

@@ -72,7 +72,7 @@ function fillTypes(vector: Vector, appendTimes: Uint8Array, from: number, to: nu
   }
 }
 
-function fillTexts(vector: Vector, { bytes, starts, lengths }: TextColumn, from: number, to: number): void {
+export function fillTexts(vector: Vector, { bytes, starts, lengths }: TextColumn, from: number, to: number): void {
   const count = to - from;
   strings.fill(0, 0, count * STRING_BYTES);
   let hasNull = false;

@@ -73,8 +73,8 @@ export interface DuckStart {
 export interface DuckRun {
   readonly sql: string;
   readonly parameters: Parameters;
-  /** `none`: the rows are only computed. `columns`, `parameters`: only their names and types are sent, as columns. */
-  readonly format: RowFormat | 'none' | 'columns' | 'parameters';
+  /** `none`: the rows are only computed. `columns`: only their names and types are sent. */
+  readonly format: RowFormat | 'none' | 'columns';
   /** Undefined if the timestamp columns are plain timestamps in UTC. */
   readonly timeZone: string | undefined;
   /** For the format `postgres`: text or binary, as in the message Bind. */

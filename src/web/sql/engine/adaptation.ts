@@ -1,3 +1,5 @@
+import { RESCALE } from '../postgres/computed/decimals.ts';
+import { VARYING_SCALES } from '../postgres/types.ts';
 import { UNSTORED } from '../stored/stored-values.ts';
 import { type EngineFailure, nearest, readMismatch } from './failures.ts';
 import type { EngineParts } from './parts.ts';
@@ -26,6 +28,8 @@ export class Adaptation {
   readonly concessions: Concessions = { ...NO_CONCESSIONS };
   /** Number of records searched for a missing field; undefined if the whole topic was searched. */
   searchedRecords: number | undefined;
+  /** The scale for PostgreSQL's numerics that have none. */
+  numericScale: number = VARYING_SCALES.usual;
   readonly #parts: EngineParts;
   readonly #signal: AbortSignal;
   #records = FIRST_RECORDS;
@@ -41,6 +45,10 @@ export class Adaptation {
   /** Returns false if another attempt would not help. */
   async adapt(failure: EngineFailure, views: Views, syntax: Syntax): Promise<boolean> {
     if (failure.type === 'NoText') return true;
+    if (failure.message.startsWith(RESCALE) && this.numericScale === VARYING_SCALES.usual) {
+      this.numericScale = failure.message.endsWith('whole') ? VARYING_SCALES.whole : VARYING_SCALES.fraction;
+      return true;
+    }
     const mismatch = readMismatch(failure);
     if (mismatch !== undefined) {
       await this.#widen(views.byId.get(mismatch.view)!, mismatch);

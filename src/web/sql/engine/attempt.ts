@@ -1,6 +1,5 @@
 import type { DuckRun, FromDuck } from '../duck/types.ts';
 import type { SqlColumn, SqlEnd } from '../messages.ts';
-import { withPostgresNames } from '../postgres/column-names.ts';
 import { queryError, type SqlError } from '../sql-error.ts';
 import { type EngineFailure, mismatchFailure, readFailure } from './failures.ts';
 import { Feeds } from './feeds.ts';
@@ -45,9 +44,8 @@ export async function attempt(
   const timer = setInterval(sendProgress, PROGRESS_MS);
   try {
     for (const each of views.byId.values()) noteStored(each, feeds);
-    const isDescribed = run.format === 'columns' || run.format === 'parameters';
     const [view, ...others] = views.byId.values();
-    if (view !== undefined && others.length === 0 && view.read.indexedRecords === 0 && !isDescribed)
+    if (view !== undefined && others.length === 0 && view.read.indexedRecords === 0 && run.format !== 'columns')
       await readOnlyNewest(syntax, view, parts, feeds);
     const outcome = Promise.withResolvers<SqlEnd | EngineFailure>();
     let columns: readonly SqlColumn[] = [];
@@ -56,10 +54,7 @@ export async function attempt(
     duck.onMessage = (message: FromDuck) => {
       if (message.kind === 'scan') void feeds.feed(views.byId.get(message.table)!, message.columns, message.port);
       else if (message.kind === 'columns') {
-        columns =
-          run.format === 'postgres' || run.format === 'columns'
-            ? withPostgresNames(message.columns, syntax)
-            : message.columns;
+        ({ columns } = message);
         if ('outbox' in target) send({ kind: 'columns', columns });
       } else if (message.kind === 'rows') {
         if ('outbox' in target) void target.outbox.send(message).then(() => over.signal.aborted || duck.taken());

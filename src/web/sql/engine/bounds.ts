@@ -1,6 +1,6 @@
 import type { DuckThread } from './duck-thread.ts';
-import { constantOf, type SyntaxNode } from './nodes.ts';
-import { isFilled, serialized, type TableReference, visit } from './syntax.ts';
+import { constantOf, type SyntaxNode, visit } from './nodes.ts';
+import { isFilled, selectOf, serialized, type TableReference } from './syntax.ts';
 
 /** Bounds of the records that a query can need from a topic. */
 export interface Bounds {
@@ -39,7 +39,7 @@ const MIRRORED: Readonly<Record<Comparison, Comparison>> = { '=': '=', '<': '>',
  * Clock functions such as now() then return an earlier time, which only widens the bounds.
  */
 const CONSTANT_FUNCTIONS = new Set(
-  'now get_current_timestamp current_timestamp transaction_timestamp today current_date + - * / trunc to_milliseconds to_seconds to_minutes to_hours to_days to_weeks to_months to_years date_trunc epoch_ms to_timestamp make_date make_timestamp'.split(
+  'now get_current_timestamp current_timestamp transaction_timestamp today current_date + - * / trunc to_milliseconds to_seconds to_minutes to_hours to_days to_weeks to_months to_years date_trunc epoch_ms to_timestamp make_date make_timestamp make_timestamptz timezone chronik_postgres to_microseconds year month day hour minute microsecond'.split(
     ' ',
   ),
 );
@@ -176,22 +176,8 @@ async function milliseconds(expression: SyntaxNode, duck: DuckThread): Promise<n
     if (!isValue && !isFunction) isConstant = false;
   });
   if (!isConstant) return undefined;
-  const select: SyntaxNode = {
-    type: 'SELECT_NODE',
-    modifiers: [],
-    cte_map: { map: [] },
-    select_list: [expression],
-    from_table: { type: 'EMPTY', alias: '', sample: null },
-    where_clause: null,
-    group_expressions: [],
-    group_sets: [],
-    aggregate_handling: 'STANDARD_HANDLING',
-    having: null,
-    sample: null,
-    qualify: null,
-  };
   try {
-    const [[sql] = []] = await duck.ask('select json_deserialize_sql($1::json)', [serialized(select)]);
+    const [[sql] = []] = await duck.ask('select json_deserialize_sql($1::json)', [serialized(selectOf([expression]))]);
     const [[ms] = []] = await duck.ask(`select epoch_ms(time::${duck.timeType}) from (${sql}) as t(time)`);
     return ms == null ? undefined : Number(ms);
   } catch {

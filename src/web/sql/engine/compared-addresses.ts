@@ -1,7 +1,6 @@
 import { isIP } from 'node:net';
-import { constantText, type SyntaxNode } from './nodes.ts';
+import { constantText, type SyntaxNode, visit } from './nodes.ts';
 import { sidesOf } from './origins.ts';
-import { visit } from './syntax.ts';
 
 /** The engine has no type for IP addresses, and as text 10.0.0.9 comes after 10.0.0.10. */
 export function addressWarnings(statement: SyntaxNode): string[] {

@@ -1,13 +1,12 @@
 import { type MessagePort, Worker } from 'node:worker_threads';
 import { workerFile } from '../../../base/index.ts';
-import { operatorsSql } from '../duck/postgres-operators.ts';
 import { type DuckStart, type FromDuck, type ScanTable, Signal, type ToDuck } from '../duck/types.ts';
 import { UTC_SQL, zoneSql } from '../duck/zone.ts';
 import type { Parameter } from '../messages.ts';
 import { unknownZone } from '../time-zone.ts';
 
 /** An error with the engine's original message. */
-class DuckError extends Error {}
+export class DuckError extends Error {}
 
 /** The thread with the SQL engine. */
 export class DuckThread {
@@ -77,10 +76,10 @@ export class DuckThread {
     this.#timeZone = zone;
   }
 
-  /** Chooses PostgreSQL's or the engine's own operators for the next queries. */
-  async setOperators(isPostgres: boolean): Promise<void> {
+  /** For PostgreSQL's clients, a division by zero is an error. */
+  async setArithmetic(isPostgres: boolean): Promise<void> {
     if (isPostgres === this.#isPostgres) return;
-    await this.ask(operatorsSql(isPostgres));
+    await this.ask(`set error_on_division_by_zero=${isPostgres}; set ieee_floating_point_ops=${!isPostgres}`);
     this.#isPostgres = isPostgres;
   }
 

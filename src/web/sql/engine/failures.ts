@@ -1,7 +1,10 @@
 import { editDistance } from '../../../base/index.ts';
 import { COLUMNS_MAX, WIDEN } from '../duck/functions.ts';
 import type { SqlFailure } from '../messages.ts';
+import { RESCALE } from '../postgres/computed/decimals.ts';
+import { OWN_FAILURE, stateError } from '../sql-error.ts';
 import type { FieldType } from '../types/field-type.ts';
+import { type SyntaxNode, visit } from './nodes.ts';
 
 /** An error as the engine describes it. */
 export interface EngineFailure {
@@ -55,6 +58,22 @@ export function mismatchFailure(view: number, partition: number, offset: number)
   return { type: 'Invalid Input', message: `${WIDEN} ${(view + 1) * COLUMNS_MAX - 1} ${partition} ${offset}` };
 }
 
+/** The failure of a translated query, with the position of the name that it is about in the query as written. */
+export function located({ position: _, ...failure }: EngineFailure, statement: SyntaxNode): EngineFailure {
+  const named =
+    /does not have a column named "(.+)"|^Referenced table "(.+)" not found|^No function matches .*?'(.+?)\(/.exec(
+      failure.message,
+    );
+  const name = (failure.name ?? named?.slice(1).find(Boolean))?.toLowerCase();
+  let position: number | undefined;
+  visit(statement, (node) => {
+    const names = [node['column_names'], node['function_name'], node['table_name']].flat();
+    if (names.some((each) => typeof each === 'string' && each.toLowerCase() === name))
+      position ??= Number(node['query_location']);
+  });
+  return position === undefined ? failure : { ...failure, position };
+}
+
 /** Converts a byte position in a string to a character position. */
 export function positionIn(sql: string, byte: number): number | undefined {
   return byte <= Buffer.byteLength(sql) ? Buffer.from(sql).subarray(0, byte).toString().length : undefined;
@@ -70,6 +89,13 @@ export function explainFailure(
 ): SqlFailure {
   const { type, message, position, subtype, name, candidates } = failure;
   const at = position === undefined ? {} : { position: positionIn(sql, position) };
+  if (message.startsWith(`${OWN_FAILURE}{"status":400`))
+    return JSON.parse(message.slice(OWN_FAILURE.length)) as SqlFailure;
+  if (/^division by zero/i.test(message)) return stateError('22012', 'division by zero').failure;
+  if (message.startsWith(RESCALE)) {
+    const hint = 'cast them to float8, or to a numeric with a scale';
+    return stateError('22003', 'numerics that are compared or aggregated need more than 38 digits', hint).failure;
+  }
   if (type === 'Catalog' && subtype === 'MISSING_ENTRY' && message.startsWith('Table')) {
     const near = nearestTable(name ?? '', tables);
     return {

@@ -1,5 +1,5 @@
-import { constantOf, isRowLimit, type SyntaxNode } from './nodes.ts';
-import { isFilled, type Syntax, visit } from './syntax.ts';
+import { constantOf, isRowLimit, type SyntaxNode, visit } from './nodes.ts';
+import { isFilled, type Syntax } from './syntax.ts';
 
 const ROWS_MAX = 10_000;
 

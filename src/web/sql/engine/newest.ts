@@ -3,9 +3,9 @@ import type { FromDuck } from '../duck/types.ts';
 import type { Bounds } from './bounds.ts';
 import type { FeedSource, Feeds } from './feeds.ts';
 import { firstRowsOf } from './first-rows.ts';
-import type { SyntaxNode } from './nodes.ts';
+import { type SyntaxNode, visit } from './nodes.ts';
 import type { EngineParts } from './parts.ts';
-import { type Syntax, serialized, visit } from './syntax.ts';
+import { type Syntax, serialized } from './syntax.ts';
 
 /** For topics with fewer offsets, a full scan is as fast as searching for the start of the newest rows. */
 const WORTHWHILE_RECORDS = 20_000;

@@ -13,6 +13,7 @@ const TYPE_ALIASES: Readonly<Record<string, string>> = {
   STRING: 'VARCHAR',
   BPCHAR: 'VARCHAR',
   NVARCHAR: 'VARCHAR',
+  JSONB: 'JSON',
   DATETIME: 'TIMESTAMP',
 };
 
@@ -63,4 +64,11 @@ export function isRowLimit(modifier: SyntaxNode): boolean {
 /** The statement of a common table expression (WITH); undefined for any other node. */
 export function statementInWith(node: SyntaxNode): SyntaxNode | undefined {
   return Array.isArray(node['aliases']) ? (node['query_node'] as SyntaxNode) : undefined;
+}
+
+/** Calls `look` for each node of a tree. */
+export function visit(value: unknown, look: (node: SyntaxNode) => void): void {
+  if (typeof value !== 'object' || value === null) return;
+  if (!Array.isArray(value)) look(value as SyntaxNode);
+  for (const each of Object.values(value)) visit(each, look);
 }

@@ -1,6 +1,13 @@
 // Follows expressions and aliases back to the column or field that their value comes from. All names are in lower case.
-import { castTarget, childrenOf, constantText, functionName, type SyntaxNode, statementInWith } from './nodes.ts';
-import { visit } from './syntax.ts';
+import {
+  castTarget,
+  childrenOf,
+  constantText,
+  functionName,
+  type SyntaxNode,
+  statementInWith,
+  visit,
+} from './nodes.ts';
 
 /** Functions that return their first argument, or an element of it. */
 const PASSING_FUNCTION = /^(unnest|list_extract|list_filter|to_json|map_values)$/;

@@ -1,7 +1,7 @@
 // Recognizes forms of queries that allow a faster way. Missing one only costs time.
-import { childrenOf, constantText, isRowLimit, type SyntaxNode } from './nodes.ts';
+import { childrenOf, constantText, isRowLimit, type SyntaxNode, visit } from './nodes.ts';
 import { isSubscript } from './origins.ts';
-import { isFilled, type Syntax, visit } from './syntax.ts';
+import { isFilled, type Syntax } from './syntax.ts';
 
 /** Whether the query shows `*` of its only table, which includes the original values. */
 export function showsWholeRecords({ statement, tables }: Syntax): boolean {

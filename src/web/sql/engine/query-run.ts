@@ -1,12 +1,14 @@
 import type { DuckRun } from '../duck/types.ts';
-import type { EngineQuery, SqlColumn, SqlEnd } from '../messages.ts';
-import { SqlError } from '../sql-error.ts';
+import type { EngineQuery, SqlEnd } from '../messages.ts';
+import { TABLE_FUNCTIONS } from '../postgres/dialect/postgres-dialect.ts';
+import { SqlError, stateError } from '../sql-error.ts';
 import { bareStatement } from '../statement-text.ts';
 import type { TopicRead } from '../stored/topic-read.ts';
 import { Adaptation } from './adaptation.ts';
 import { attempt, type Result, type RowTarget, tooLarge } from './attempt.ts';
 import { addressWarnings } from './compared-addresses.ts';
-import { type EngineFailure, explainFailure, nestedNames, readMismatch } from './failures.ts';
+import { DuckError } from './duck-thread.ts';
+import { type EngineFailure, explainFailure, located, nestedNames, readFailure, readMismatch } from './failures.ts';
 import { fillTable } from './metadata-tables.ts';
 import { MissingPartitions } from './missing-partitions.ts';
 import type { EngineParts } from './parts.ts';
@@ -14,6 +16,7 @@ import type { RowOutbox } from './row-outbox.ts';
 import { type Lengthened, positionBefore, withFullName } from './short-names.ts';
 import { parseQuery, type Syntax } from './syntax.ts';
 import { RECORD_COLUMNS } from './topic-table.ts';
+import { type Translated, translate } from './translation.ts';
 import { assertOnlyListed } from './undecoded.ts';
 import { Uses } from './uses.ts';
 import { ColumnChoice, timestampNames } from './view-columns.ts';
@@ -49,6 +52,7 @@ export class QueryRun {
   readonly #adaptation: Adaptation;
   #syntax!: Syntax;
   #topics!: ReadonlyMap<string, NamedTopic>;
+  #translated: Translated | undefined;
   readonly #reads = new Map<string, TopicRead>();
   readonly #missing = new MissingPartitions();
   /** Insertions into the query text, the latest first. */
@@ -96,17 +100,18 @@ export class QueryRun {
     return { rowCount: result.rowCount, isTruncated: result.isTruncated };
   }
 
-  /** The columns or parameters that the query has with the types that are known so far. */
-  async describe(what: 'columns' | 'parameters'): Promise<readonly SqlColumn[]> {
+  /** The columns and parameters that the query has with the types that are known so far. */
+  async describe(): Promise<Pick<Result, 'columns'> & Pick<Translated, 'parameterTypes'>> {
     await this.#begin();
-    return ((await this.#settle(what, { heldBytesMax: 0 })) as Result).columns;
+    const { columns } = (await this.#settle('columns', { heldBytesMax: 0 })) as Result;
+    return { ...this.#translated, columns };
   }
 
   async #begin(): Promise<void> {
     // Signals that the engine has started, which takes longer than most queries.
     this.#parts.send({ kind: 'progress', progress: { scannedRecords: 0, scannedBytes: 0, totalRecords: 0 } });
     await this.#parts.duck.setTimeZone(this.#query.timeZone);
-    await this.#parts.duck.setOperators(this.#query.format === 'postgres');
+    await this.#parts.duck.setArithmetic(this.#query.format === 'postgres');
     this.#syntax = await this.#parse();
     await this.#fillMetadataTables();
     this.#topics = await this.#findTopics(this.#syntax);
@@ -122,6 +127,10 @@ export class QueryRun {
   }
 
   #findTopics(syntax: Syntax): Promise<ReadonlyMap<string, NamedTopic>> {
+    const path = this.#query.postgres?.session.settings['search_path'] ?? 'public';
+    const bare = syntax.tables.find(({ schema, name }) => schema === '' && !syntax.parts.has(name.toLowerCase()));
+    if (bare !== undefined && !/\bpublic\b/i.test(path))
+      throw stateError('42P01', `search_path has no schema with ${bare.name}`, `write public.${bare.name}`);
     return findTopics(syntax, this.#parts, this.#signal, this.#query.format === 'postgres');
   }
 
@@ -142,15 +151,28 @@ export class QueryRun {
         format === 'parquet',
         this.#query.format === 'postgres',
       );
-      const { sql, parameters } = this.#withTimesInUtc(uses);
-      const syntax = sql === this.#query.sql ? this.#syntax : await this.#parse(sql);
+      const translated = await this.#translate(uses, count < ATTEMPTS_MAX);
+      if (translated === 'adapted') continue;
+      this.#translated = translated;
+      const { sql, parameters } = { ...this.#withTimesInUtc(uses), ...translated };
+      const syntax = sql === this.#query.sql && translated === undefined ? this.#syntax : await this.#parse(sql);
       const topics = syntax === this.#syntax ? this.#topics : await this.#findTopics(syntax);
       const views = new Views(this.#parts, this.#reads, (topic, gap) => this.#missing.add(topic, gap));
       // Creating a view may run a query in the columns.
       const interrupt = (): void => this.#parts.duck.interrupt();
       this.#signal.addEventListener('abort', interrupt, { once: true });
       try {
-        await views.create(topics, { syntax, parameters, uses }, this.#adaptation.concessions);
+        await views.create(
+          topics,
+          {
+            syntax,
+            written: this.#syntax,
+            parameters,
+            uses,
+            snapshot: format === 'columns' ? undefined : postgres?.snapshot,
+          },
+          this.#adaptation.concessions,
+        );
         if (!this.#query.allowsPartial && !READS_NO_RECORDS.test(sql))
           this.#missing.assertNone([...topics.values()].some(({ isCurrent }) => isCurrent));
         const sizes = [...views.byId.values()].map(
@@ -161,14 +183,16 @@ export class QueryRun {
         const run = { sql, parameters, format, timeZone, resultFormats, rowsMax: this.#rowsMax(), file: this.#file };
         const outcome = await attempt(this.#parts, { views, syntax, run }, target, this.#signal);
         if (outcome === 'too large' || !('type' in outcome)) return outcome;
-        const lengthened = mayRepeat ? withFullName(this.#query.sql, syntax.statement, outcome) : undefined;
+        const lengthened =
+          mayRepeat && translated === undefined ? withFullName(this.#query.sql, syntax.statement, outcome) : undefined;
         if (lengthened !== undefined && count < ATTEMPTS_MAX) {
           this.#insertions.unshift(lengthened);
           await this.#rewrite(lengthened.sql);
           continue;
         }
         const canGoOn = count < ATTEMPTS_MAX && (await this.#adaptation.adapt(outcome, views, syntax));
-        if (!canGoOn || !mayRepeat) throw await this.#explain(outcome);
+        if (!canGoOn || !mayRepeat)
+          throw await this.#explain(translated ? located(outcome, this.#syntax.statement) : outcome);
       } finally {
         this.#signal.removeEventListener('abort', interrupt);
         await views.drop();
@@ -176,11 +200,34 @@ export class QueryRun {
     }
   }
 
-  #parse(sql = this.#query.sql): Promise<Syntax> {
-    return parseQuery(
-      this.#parts.duck,
-      sql.replace(EXPLAIN, (prefix) => ' '.repeat(prefix.length)),
-    );
+  /** Returns `adapted` if a column was missing, and another attempt may find it. */
+  async #translate(uses: Uses, mayAdapt: boolean): Promise<Translated | undefined | 'adapted'> {
+    const [query, syntax, { concessions, numericScale }] = [this.#query, this.#syntax, this.#adaptation];
+    const views = new Views(this.#parts, new Map(), () => {});
+    const declare = (): Promise<void> =>
+      views.create(this.#topics, { syntax, written: syntax, parameters: [], uses, isDeclared: true }, concessions);
+    try {
+      const translated = await translate(this.#parts.duck, {
+        query,
+        statement: syntax.statement,
+        numericScale,
+        declare,
+      });
+      return translated && { ...translated, sql: (EXPLAIN.exec(query.sql)?.[0] ?? '') + translated.sql };
+    } catch (error) {
+      if (!(error instanceof DuckError)) throw error;
+      const failure = located(readFailure(error.message), syntax.statement);
+      if (mayAdapt && (await this.#adaptation.adapt(failure, views, syntax))) return 'adapted';
+      throw await this.#explain(failure);
+    } finally {
+      await views.drop();
+    }
+  }
+
+  /** Without a text, parses the query as it is written. */
+  #parse(sql?: string): Promise<Syntax> {
+    const text = (sql ?? this.#query.sql).replace(EXPLAIN, (prefix) => ' '.repeat(prefix.length));
+    return parseQuery(this.#parts.duck, text, sql === undefined && this.#query.postgres ? TABLE_FUNCTIONS : []);
   }
 
   /**

@@ -1,6 +1,5 @@
 import { type EngineFailure, positionIn } from './failures.ts';
-import type { SyntaxNode } from './nodes.ts';
-import { visit } from './syntax.ts';
+import { type SyntaxNode, visit } from './nodes.ts';
 import { identifier } from './typed-values.ts';
 
 /** A query in which `added` characters were inserted after `position`. */

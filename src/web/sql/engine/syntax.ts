@@ -3,7 +3,7 @@ import { queryError } from '../sql-error.ts';
 import { RESERVED } from '../table-names.ts';
 import type { DuckThread } from './duck-thread.ts';
 import { positionIn } from './failures.ts';
-import { constantOf, functionName, isRowLimit, namesTable, type SyntaxNode, statementInWith } from './nodes.ts';
+import { constantOf, functionName, isRowLimit, namesTable, type SyntaxNode, statementInWith, visit } from './nodes.ts';
 
 /** A table in a FROM. Its schema is empty if the query does not name one. */
 export interface TableReference {
@@ -62,8 +62,11 @@ const TABLE_FUNCTIONS = [
 const QUERY_NODES: readonly unknown[] = ['SELECT_NODE', 'SET_OPERATION_NODE', 'RECURSIVE_CTE_NODE', 'CTE_NODE'];
 const ONLY_QUERIES = 'only queries work here: nothing can be changed with SQL';
 
-/** Parses a query. Throws SqlError for syntax errors and for statements other than queries. */
-export async function parseQuery(duck: DuckThread, sql: string): Promise<Syntax> {
+/**
+ * Parses a query. Throws SqlError for syntax errors and for statements other than queries. `translated` are table
+ * functions that never reach the engine.
+ */
+export async function parseQuery(duck: DuckThread, sql: string, translated: readonly string[] = []): Promise<Syntax> {
   const [[text] = []] = await duck.ask('select json_serialize_sql($1::varchar)', [sql]);
   const parsed = JSON.parse(text!, keepDigits as never) as Serialized;
   if (parsed.error) {
@@ -84,7 +87,7 @@ export async function parseQuery(duck: DuckThread, sql: string): Promise<Syntax>
   const [first, ...others] = parsed.statements!;
   if (first === undefined) throw queryError('there is no query');
   if (others.length > 0) throw queryError('only one query at a time: there is something after the semicolon');
-  return readSyntax(first.node);
+  return readSyntax(first.node, translated);
 }
 
 /** Keeps numbers exact, because a subtree may be turned back into a statement. */
@@ -111,7 +114,7 @@ function longNameHint(sql: string): string | undefined {
   return name === undefined ? undefined : `names with dots need double quotes: write "${name}"`;
 }
 
-function readSyntax(statement: SyntaxNode): Syntax {
+function readSyntax(statement: SyntaxNode, translated: readonly string[]): Syntax {
   const tables: TableReference[] = [];
   const words = new Set<string>();
   const parts = new Set<string>();
@@ -126,7 +129,7 @@ function readSyntax(statement: SyntaxNode): Syntax {
       const name = String(node['table_name']);
       tables.push({ schema: String(node['schema_name']), name, alias: String(node['alias']) || name, node });
     }
-    if (node.type === 'TABLE_FUNCTION') checkTableFunction(node);
+    if (node.type === 'TABLE_FUNCTION') checkTableFunction(node, translated);
     // The function binds the SQL in its argument, which is not checked here.
     if (functionName(node) === 'json_serialize_plan')
       throw queryError('the function json_serialize_plan is disabled here');
@@ -170,17 +173,10 @@ export function isFilled(list: unknown): boolean {
   return Array.isArray(list) && list.length > 0;
 }
 
-function checkTableFunction(node: SyntaxNode): void {
+function checkTableFunction(node: SyntaxNode, translated: readonly string[]): void {
   const name = functionName(node['function'] as SyntaxNode);
-  if (TABLE_FUNCTIONS.includes(name)) return;
+  if (TABLE_FUNCTIONS.includes(name) || translated.includes(name)) return;
   throw queryError(`the table function ${name} is disabled here`, { hint: `there are ${TABLE_FUNCTIONS.join(', ')}` });
-}
-
-/** Calls `look` for each node of a tree. */
-export function visit(value: unknown, look: (node: SyntaxNode) => void): void {
-  if (typeof value !== 'object' || value === null) return;
-  if (!Array.isArray(value)) look(value as SyntaxNode);
-  for (const each of Object.values(value)) visit(each, look);
 }
 
 function limitOf(statement: SyntaxNode): number | undefined {
@@ -196,4 +192,22 @@ export function serialized(node: SyntaxNode, change = (each: SyntaxNode): Syntax
     if (key.startsWith('query_location')) return undefined;
     return value?.class === undefined ? value : change(value);
   });
+}
+
+/** A query of these expressions, without a table. */
+export function selectOf(select_list: readonly SyntaxNode[]): SyntaxNode {
+  return {
+    type: 'SELECT_NODE',
+    modifiers: [],
+    cte_map: { map: [] },
+    select_list,
+    from_table: { type: 'EMPTY', alias: '', sample: null },
+    where_clause: null,
+    group_expressions: [],
+    group_sets: [],
+    aggregate_handling: 'STANDARD_HANDLING',
+    having: null,
+    sample: null,
+    qualify: null,
+  };
 }

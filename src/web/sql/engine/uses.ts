@@ -1,16 +1,26 @@
 import { parseIsoMs } from '../../../base/index.ts';
-import { castTarget, childrenOf, constantText, functionName, type SyntaxNode, statementInWith } from './nodes.ts';
+import {
+  castTarget,
+  childrenOf,
+  constantText,
+  functionName,
+  type SyntaxNode,
+  statementInWith,
+  visit,
+} from './nodes.ts';
 import { isSubscript, originOf, originsIn, sidesOf } from './origins.ts';
-import { isFilled, visit } from './syntax.ts';
+import { isFilled } from './syntax.ts';
 
-const JSON_FUNCTION = /^([-@]>>|from_json\w*|to_json|len|length|json_(?!group_|object$|array$)\w+)$/;
+// Operators that begin with `@` stand for those of PostgreSQL: see STAND_INS.
+const JSON_FUNCTION = /^([-@]>>|@[-&]>|from_json\w*|to_jsonb?|len|length|jsonb?_(?!group_|build_|object$|array$)\w+)$/;
 const TEXT_FUNCTION =
   /^(!?~~[*~]?|@!?~\*?|substr|substring|left|right|starts_with|ends_with|prefix|suffix|contains|split_part|replace|strptime|regexp_\w+)$/;
 /** Functions that convert an object to text, but accept a time or list unchanged. */
 const PRINTING_FUNCTION =
   /^(\|\||concat|concat_ws|string_agg|group_concat|listagg|md5|sha1|sha256|lower|upper|trim|strlen|strpos|instr|position)$/;
 /** Functions that distinguish a missing field from a null one. */
-const SHAPE_FUNCTION = /^json_(keys|exists|each|tree|type|contains|structure|pretty)$/;
+const SHAPE_FUNCTION =
+  /^(jsonb?_((object_)?keys|exists|each(_text)?|tree|type(of)?|contains|structure|pretty)|@&[|&]?)$/;
 /** Strings that the engine can parse as a time. */
 const TIME_TEXT = /^\s*(-?\d+[-/ ]\d+[-/ ]\d|-?infinity|epoch)/i;
 const EQUALITY = /^(COMPARE_(EQUAL|NOTEQUAL|IN|NOT_IN)|OPERATOR_COALESCE)$/;

@@ -1,4 +1,5 @@
 import { type Gap, heldIn } from '../../scan/index.ts';
+import type { Snapshot } from '../messages.ts';
 import { queryError } from '../sql-error.ts';
 import { type ReadQuery, TopicRead } from '../stored/topic-read.ts';
 import { type FieldType, hasDecimals, NULL } from '../types/field-type.ts';
@@ -6,6 +7,7 @@ import { type Bounds, boundsOf, NO_BOUNDS } from './bounds.ts';
 import { currentPlaces } from './current-rows.ts';
 import type { FeedSource } from './feeds.ts';
 import type { EngineParts } from './parts.ts';
+import { withinSnapshot } from './snapshot.ts';
 import { parseQuery, type Syntax, type TableReference } from './syntax.ts';
 import { DECODED_VALUE, type TopicTable } from './topic-table.ts';
 import { topicView } from './topic-view.ts';
@@ -24,7 +26,12 @@ export interface NamedTopic {
 }
 
 interface ViewQuery extends ReadQuery {
+  /** The query before its translation, which decides the types of the columns. */
+  readonly written: Syntax;
   readonly uses: Uses;
+  readonly snapshot?: Snapshot | undefined;
+  /** The views have their columns, but no records. */
+  readonly isDeclared?: boolean;
 }
 
 /** A topic in one attempt of a query. */
@@ -98,19 +105,28 @@ export class Views {
       let places: string | undefined;
       // Any record can supersede a row, so the keys are read without the query's bounds. They are read first, so that
       // the offsets of the rows include them.
-      if (isCurrent) {
+      if (isCurrent && !query.isDeclared) {
         const keys = identifier(`keys of ${this.byId.size + 1}`);
         places = currentPlaces(table, keys);
         const syntax = { ...(await parseQuery(duck, places)), isDescription: query.syntax.isDescription };
-        const own = { syntax, parameters: [], uses: new Uses(syntax.statement, syntax.hasHiddenUses, false) };
+        const own = {
+          syntax,
+          written: syntax,
+          snapshot: query.snapshot,
+          parameters: [],
+          uses: new Uses(syntax.statement, syntax.hasHiddenUses, false),
+        };
         const rows = await this.#add({ key: `${key} keys`, name: keys, table, bounds: NO_BOUNDS }, own, NO_CONCESSIONS);
         statements.push(definition(keys, rows));
       }
-      const bounds = references.length === 1 ? await boundsOf(query.syntax.statement, references[0]!, duck) : NO_BOUNDS;
+      const bounds =
+        references.length === 1 && !query.isDeclared
+          ? await boundsOf(query.syntax.statement, references[0]!, duck)
+          : NO_BOUNDS;
       const view = { key, name: viewName(schema, name), table, bounds };
       const rows = await this.#add(view, { ...query, hasHiddenRows: isCurrent }, concessions);
       const current = `from (${rows}) semi join (${places}) using (_partition, _offset)`;
-      statements.push(definition(view.name, isCurrent ? current : rows));
+      statements.push(definition(view.name, places === undefined ? rows : current));
     }
     const scanTables = [...this.byId].map(([id, { keyType, valueType, ranges }]) => {
       const recordsEstimate = ranges.reduce((sum, { from, to }) => sum + to - from, 0);
@@ -131,14 +147,16 @@ export class Views {
     const { topic, keyType, valueType } = table;
     let read = this.#reads.get(key);
     if (read === undefined) {
-      read = new TopicRead(await catalog.ranges(topic, bounds, (gap) => this.#onGap(topic, gap)), this.#parts);
+      const ranges = query.isDeclared ? [] : await catalog.ranges(topic, bounds, (gap) => this.#onGap(topic, gap));
+      const { snapshot } = query;
+      read = new TopicRead(snapshot ? await withinSnapshot(ranges, snapshot, table, this.#parts) : ranges, this.#parts);
       await read.findStore(table, syntax);
       this.#reads.set(key, read);
     }
     const id = this.byId.size + 1;
     const value: FieldType = table.fields.size > 0 ? { kind: 'struct', fields: new Map(table.fields) } : table.value;
     table.isDecoded ||= hasDecimals(value);
-    const columns = new ColumnChoice(table, syntax, uses, concessions);
+    const columns = new ColumnChoice(table, query.written, uses, concessions);
     // Exact decimals are passed to the engine as JSON strings, so convert only those that it computes with.
     const isShownOnly = table.fields.size > 0 && !uses.has(DECODED_VALUE, 'json', 'computed');
     const exact = {

@@ -1,9 +1,8 @@
 import { isoTimeText, parseIsoTime } from '../../../base/index.ts';
 import type { Parameter, Parameters } from '../messages.ts';
 import { positionIn } from './failures.ts';
-import { castTarget, childrenOf, constantText, functionName, type SyntaxNode } from './nodes.ts';
+import { castTarget, childrenOf, constantText, functionName, type SyntaxNode, visit } from './nodes.ts';
 import { aliasesOf, originOf, sidesOf } from './origins.ts';
-import { visit } from './syntax.ts';
 
 const COMPARING = /^(greatest|least|nullif|date_?diff|date_?sub|age|list_contains)$/;
 /** Functions that return a timestamp if their first argument is one. */

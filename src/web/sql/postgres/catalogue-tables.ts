@@ -101,7 +101,7 @@ export class CatalogueTables {
         continue;
       }
       try {
-        const columns = await new QueryRun(this.#parts, allColumnsOf(topic), signal).describe('columns');
+        const { columns } = await new QueryRun(this.#parts, allColumnsOf(topic), signal).describe();
         this.#described.set(ids.get(topic)!, { columns: columns.filter(({ name }) => fits(name)), atMs: startMs });
         for (const { name } of columns) if (!fits(name)) warnings.push(tooLong(`${topic}.${name}`));
       } catch (error) {

@@ -1,6 +1,7 @@
 import type { EngineParts } from '../engine/parts.ts';
 import { parseQuery, type TableReference } from '../engine/syntax.ts';
 import { SqlError } from '../sql-error.ts';
+import { TABLE_FUNCTIONS } from './dialect/postgres-dialect.ts';
 import type { Token } from './tokens.ts';
 
 const SCHEMAS = ['pg_catalog', 'information_schema'];
@@ -25,7 +26,7 @@ export async function isAboutCatalogue(
   if (names.length === 0) return false;
   let tables: readonly TableReference[];
   try {
-    const syntax = await parseQuery(duck, sql);
+    const syntax = await parseQuery(duck, sql, TABLE_FUNCTIONS);
     tables = syntax.tables.filter(({ schema, name }) => schema !== '' || !syntax.parts.has(name.toLowerCase()));
   } catch (error) {
     if (!(error instanceof SqlError)) throw error;

@@ -6,7 +6,7 @@ export const EPOCH_DAYS = 10_957;
 const DAY_SECONDS = 86_400;
 /** The calendar repeats after 400 years, which lets `Date` handle any year. */
 const CYCLE_DAYS = 146_097;
-/** The days that `Date` and `Intl` can represent, before and after 1970. */
+/** The days that `Date` and `Temporal` can represent, before and after 1970. */
 const DATE_DAYS_MAX = 99_999_998;
 const CACHED_DAYS_MAX = 50_000;
 
@@ -63,13 +63,13 @@ export interface LocalDay {
 export class Timestamps {
   /** Undefined for timestamps without a zone. */
   readonly #zone: string | undefined;
-  #offsets: Intl.DateTimeFormat | undefined;
   /** By the day in UTC. */
   readonly #days = new Map<number, LocalDay[]>();
   #last: LocalDay | undefined;
 
   constructor(zone: string | undefined) {
-    this.#zone = zone;
+    // DuckDB's name for a fixed offset begins with GMT.
+    this.#zone = zone?.replace(/^GMT(?=[+-]\d\d:)/, '');
   }
 
   /** `micros` count from 1970. */
@@ -91,14 +91,14 @@ export class Timestamps {
     const key = Math.floor(seconds / DAY_SECONDS);
     const known = this.#days.get(key) ?? [];
     for (const day of known) if (day.from <= seconds && seconds < day.to) return day;
-    const offset = this.#offsetAt(seconds);
+    const { offset, from, to } = this.#period(seconds);
     const days = Math.floor((seconds + offset) / DAY_SECONDS);
     const midnight = days * DAY_SECONDS - offset;
     const [date, era] = dateParts(days);
     const day = {
       midnight,
-      from: this.#lastWith(offset, seconds, midnight),
-      to: this.#lastWith(offset, seconds, midnight + DAY_SECONDS - 1) + 1,
+      from: Math.max(from, midnight),
+      to: Math.min(to, midnight + DAY_SECONDS),
       before: `${date} `,
       after: (this.#zone === undefined ? '' : offsetText(offset)) + era,
     };
@@ -107,22 +107,17 @@ export class Timestamps {
     return day;
   }
 
-  /** The last second on the way from `near` to `far` that has this offset. */
-  #lastWith(offset: number, near: number, far: number): number {
-    if (this.#offsetAt(far) === offset) return far;
-    if (Math.abs(far - near) <= 1) return near;
-    const middle = Math.floor((near + far) / 2);
-    return this.#offsetAt(middle) === offset
-      ? this.#lastWith(offset, middle, far)
-      : this.#lastWith(offset, near, middle);
-  }
-
-  #offsetAt(seconds: number): number {
-    if (this.#zone === undefined || this.#zone === 'UTC' || Math.abs(seconds) > DATE_DAYS_MAX * DAY_SECONDS) return 0;
-    this.#offsets ??= new Intl.DateTimeFormat('en-US', { timeZone: this.#zone, timeZoneName: 'longOffset' });
-    const [, sign, hours = 0, minutes = 0, rest = 0] =
-      /GMT(?:([+-])(\d+):(\d+)(?::(\d+))?)?/.exec(this.#offsets.format(seconds * 1_000)) ?? [];
-    return (sign === '-' ? -1 : 1) * (3_600 * Number(hours) + 60 * Number(minutes) + Number(rest));
+  /** The zone's offset at a time, and the seconds from which and up to which it holds. */
+  #period(seconds: number): { offset: number; from: number; to: number } {
+    if (this.#zone === undefined || Math.abs(seconds) > DATE_DAYS_MAX * DAY_SECONDS)
+      return { offset: 0, from: -Infinity, to: Infinity };
+    // Within the second, so that a transition at its start counts as previous.
+    const time = Temporal.Instant.fromEpochMilliseconds(1_000 * seconds + 1).toZonedDateTimeISO(this.#zone);
+    return {
+      offset: time.offsetNanoseconds / 1e9,
+      from: (time.getTimeZoneTransition('previous')?.epochMilliseconds ?? -Infinity) / 1_000,
+      to: (time.getTimeZoneTransition('next')?.epochMilliseconds ?? Infinity) / 1_000,
+    };
   }
 }
 

@@ -31,7 +31,7 @@ export function* tokensOf(sql: string): Generator<Token, void> {
     TOKEN.lastIndex = start;
     const { comment, escaped, string, name, parameter, tagged, number, word, sign } = TOKEN.exec(sql)!.groups!;
     end = TOKEN.lastIndex;
-    const quoted = string?.replaceAll("''", "'") ?? tagged ?? escaped?.replaceAll(/\\(.)|'(')/gs, '$1$2');
+    const quoted = string?.replaceAll("''", "'") ?? tagged ?? (escaped && unescaped(escaped));
     if (word !== undefined) yield { kind: 'word', text: word.toLowerCase(), start, end };
     else if (sign !== undefined) yield { kind: 'sign', text: sign, start, end };
     else if (quoted !== undefined) yield { kind: 'string', text: quoted, start, end };
@@ -44,4 +44,20 @@ export function* tokensOf(sql: string): Generator<Token, void> {
       if (commentEnd === undefined) yield { kind: 'sign', text: comment, start, end };
     }
   }
+}
+
+const ESCAPE = /''|\\(?:([0-7]{1,3})|x([\da-fA-F]{1,2})|u([\da-fA-F]{4})|U(00(?:10|0[\da-fA-F])[\da-fA-F]{4})|(.))/gs;
+const CONTROLS: Readonly<Record<string, string>> = { b: '\b', f: '\f', n: '\n', r: '\r', t: '\t', v: '\v' };
+
+/** Octal and hexadecimal escapes are bytes, so the text is handled as its bytes. */
+function unescaped(text: string): string {
+  const bytesOf = (characters: string): string => Buffer.from(characters).toString('latin1');
+  const pairs = text.replaceAll(/\\u[dD][\da-fA-F]{3}\\u[dD][\da-fA-F]{3}/g, (pair) => JSON.parse(`"${pair}"`));
+  const bytes = bytesOf(pairs).replaceAll(ESCAPE, (_, octal, hex, short, long, other = "'") => {
+    if ((octal ?? hex) !== undefined) return String.fromCharCode(Number.parseInt(octal ?? hex, octal ? 8 : 16));
+    return (short ?? long) === undefined
+      ? (CONTROLS[other] ?? other)
+      : bytesOf(String.fromCodePoint(Number.parseInt(short ?? long, 16)));
+  });
+  return Buffer.from(bytes, 'latin1').toString();
 }

@@ -67,10 +67,21 @@ export function typeOfOid(oid: number): PostgresType | undefined {
   return BY_OID.get(oid);
 }
 
+/** The scales for numerics whose own scale varies: the usual one, then those for small and for large numbers. */
+export const VARYING_SCALES = { usual: 19, fraction: 31, whole: 11 } as const;
+/** The only field of a struct that holds the text of a numeric. */
+export const EXACT_NUMERIC = 'chronik_numeric';
+
+export function isVaryingScale(name: string): boolean {
+  return Object.values(VARYING_SCALES).some((scale) => name === `DECIMAL(38,${scale})`);
+}
+
 /** The type for one of DuckDB's, such as `BIGINT[]`. Lists of scalars are arrays, and other nested values are JSON. */
 export function typeFor(name: string): PostgresType {
   const item = name.replace(/\[\d*\]$/, '');
   const isArray = item !== name;
+  if (isVaryingScale(item) || name.replaceAll('"', '') === `STRUCT(${EXACT_NUMERIC} VARCHAR)`)
+    return postgresType('numeric', isArray);
   if (/^(STRUCT|TUPLE|MAP|UNION|JSON)\b|\]$/.test(item)) return postgresType('json');
   const [, precision, scale] = /^DECIMAL\((\d+), ?(\d+)\)$/.exec(item) ?? [];
   if (precision !== undefined) return postgresType('numeric', isArray, (Number(precision) << 16) + Number(scale) + 4);

@@ -1,9 +1,10 @@
 // DuckDB's values in PostgreSQL's text and binary formats.
-import type { DuckDBListValue, DuckDBType, DuckDBValue } from '@duckdb/node-api';
+import type { DuckDBListValue, DuckDBStructValue, DuckDBType, DuckDBValue } from '@duckdb/node-api';
 import { jsonOf, textOf } from '../duck/values.ts';
+import { arrayText } from './computed/input.ts';
 import { doubleText, floatText, numericBytes } from './numbers.ts';
 import { DAY_MICROS, dateParts, EPOCH_DAYS, intervalText, Timestamps, timeText } from './times.ts';
-import { type PostgresType, postgresType, type ScalarName } from './types.ts';
+import { EXACT_NUMERIC, isVaryingScale, type PostgresType, postgresType, type ScalarName } from './types.ts';
 import { int16, int32, sized } from './wire.ts';
 
 /** Writes values that are not null. */
@@ -40,7 +41,6 @@ const PLAIN: Partial<Record<ScalarName, Format<never>>> = {
   int8: { text: String, binary: (value: number | bigint) => int64(BigInt(value)) },
   float4: { text: floatText, binary: (value) => packed(4, (bytes) => bytes.writeFloatBE(value)) },
   float8: { text: (value) => doubleText(value), binary: (value) => packed(8, (bytes) => bytes.writeDoubleBE(value)) },
-  numeric: { text: decimalText, binary: (value) => numericBytes(decimalText(value)) },
   bytea: {
     text: ({ bytes }: { bytes: Uint8Array }) => `\\x${Buffer.from(bytes).toString('hex')}`,
     binary: ({ bytes }: { bytes: Uint8Array }) => bytes,
@@ -66,13 +66,20 @@ export function formatOf(own: DuckDBType, type: PostgresType, zone: string): For
   }
   if (scalar === 'timestamp' || scalar === 'timestamptz')
     return timestampFormat(new Timestamps(scalar === 'timestamp' ? undefined : zone)) as Format;
+  if (scalar === 'numeric') return numericFormat(own);
   const text = (value: DuckDBValue): string => (scalar === 'json' ? jsonOf : textOf)(value, own, true)!;
   return (PLAIN[scalar] as Format | undefined) ?? { text, binary: (value) => Buffer.from(text(value)) };
 }
 
-/** DuckDB leaves out the zero of `0.5` if the type has no digit for it. */
-function decimalText(value: unknown): string {
-  return String(value).replace(/^(-?)\./, '$10.');
+function numericFormat(own: DuckDBType): Format {
+  const isVarying = isVaryingScale(String(own));
+  const text = (value: DuckDBValue): string => {
+    const exact = (value as DuckDBStructValue).entries?.[EXACT_NUMERIC];
+    // DuckDB leaves out the zero of `0.5` if the type has no digit for it.
+    const digits = String(exact ?? value).replace(/^(-?)\./, '$10.');
+    return isVarying ? digits.replace(/\.?0*$/, '') : digits;
+  };
+  return { text, binary: (value) => numericBytes(text(value)) };
 }
 
 function infinity(sign: number | bigint): string {
@@ -101,10 +108,8 @@ function timestampFormat(timestamps: Timestamps): Format<Timestamp> {
 }
 
 function arrayFormat(item: Format, oid: number): Format<DuckDBListValue> {
-  const quoted = (text: string): string =>
-    /^(null)?$|[{},"\\ \t\n\r\v\f]/i.test(text) ? `"${text.replaceAll(/["\\]/g, '\\$&')}"` : text;
   return {
-    text: ({ items }) => `{${items.map((each) => (each === null ? 'NULL' : quoted(item.text(each)))).join(',')}}`,
+    text: ({ items }) => arrayText(items.map((each) => (each === null ? null : item.text(each)))),
     binary({ items }) {
       // The number of dimensions, whether there is a null, the type, and each dimension's length and first index.
       const head = items.length === 0 ? [0, 0, oid] : [1, Number(items.includes(null)), oid, items.length, 1];

@@ -1,8 +1,8 @@
 import type { ScanRange } from '../../scan/index.ts';
 import type { DuckThread } from '../engine/duck-thread.ts';
 import { firstRowsOf } from '../engine/first-rows.ts';
-import type { SyntaxNode } from '../engine/nodes.ts';
-import { isFilled, parseQuery, type Syntax, serialized, visit } from '../engine/syntax.ts';
+import { type SyntaxNode, visit } from '../engine/nodes.ts';
+import { isFilled, parseQuery, type Syntax, serialized } from '../engine/syntax.ts';
 import type { Parameter, Parameters } from '../messages.ts';
 
 /** Maximum number of records that are looked up for a query. */

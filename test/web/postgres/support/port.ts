@@ -8,6 +8,7 @@ import { secureSettings } from '../../../../src/security/index.ts';
 import { serverOptions } from '../../../../src/server/options.ts';
 import { type Server, startServer } from '../../../../src/server/server.ts';
 import { temporaryDirectory } from '../../../support/system/temporary.ts';
+import type { Ask } from './differential.ts';
 
 const HOST = '127.0.0.1';
 const [LITERAL, ALLOW] = [3, 3] as const;
@@ -110,4 +111,16 @@ export class TestPort implements AsyncDisposable {
 /** The rows of a query, as lists. */
 export async function rowsOf(client: pg.Client, text: string, values: unknown[] = []): Promise<unknown[][]> {
   return (await client.query({ text, values, rowMode: 'array' })).rows;
+}
+
+/** Asks for the columns of a query, and its values as text. */
+export function textAnswers(client: pg.Client): Ask {
+  return async (text) => {
+    const { fields, rows } = await client.query({
+      text,
+      rowMode: 'array',
+      types: { getTypeParser: () => String } as never,
+    });
+    return { columns: fields.map(({ name, dataTypeID }) => ({ name, oid: dataTypeID })), rows };
+  };
 }

@@ -1,0 +1,116 @@
+// Whole queries for the same rows in a topic and in a table. Each must have PostgreSQL's answer.
+
+export const JOBS = [
+  {
+    id: 1,
+    owner: 'ada',
+    cost: 0.00042,
+    started: '2026-03-28T11:00:00Z',
+    finished: '2026-03-29T10:30:00Z',
+    tags: ['a', 'b'],
+    place: { lat: 52.520008, name: 'Köln' },
+    log: 'IOException\n  Caused by: x',
+  },
+  {
+    id: 2,
+    owner: 'bob',
+    cost: 0.00013,
+    started: '2026-10-24T10:00:00Z',
+    finished: '2026-10-25T11:00:00Z',
+    tags: [],
+    place: { lat: 48.137154 },
+    log: 'ok',
+  },
+  {
+    id: 7,
+    owner: 'ada',
+    cost: 12.5,
+    started: '2026-07-01T10:00:00Z',
+    finished: '2026-07-01T11:30:00Z',
+    tags: ['b'],
+    place: { name: 'Oslo', sizes: [1, 2] },
+  },
+  { id: 250, cost: 1.005, started: '2026-07-01T22:30:00.25Z' },
+];
+
+export const JOBS_TABLE = `create table jobs (id bigint, owner text, cost float8, started timestamptz, finished timestamptz, tags text[], place json, log text);
+  insert into jobs select * from json_populate_recordset(null::jobs, $rows$${JSON.stringify(JOBS)}$rows$)`;
+
+/** The select lists of queries for all jobs. */
+const ITEMS = [
+  'id / 2, id / 100 * 100, -id % 4, id / 2.0, 7 / 2, id * 1.50, cost / 2',
+  'cost::numeric, round(cost::numeric, 2), cost::numeric * 3, cost::numeric(8, 2), (cost::numeric / id)::text',
+  "(place #>> array['lat']::text[])::decimal, place -> 'name', place ->> 'name' = 'Oslo', place #> '{sizes,1}', place::jsonb ? 'lat'",
+  `place::jsonb @> '{"name": "Oslo"}', place::jsonb -> 'sizes' ->> -1, place::jsonb, json_typeof(place -> 'lat')`,
+  "finished - started, finished - started > interval '24 hours', extract(epoch from finished - started) / 3600, age(finished, started)",
+  'cast(trunc(extract(epoch from finished) - extract(epoch from started)) as integer) / 3600',
+  'floor(extract(epoch from started) / 900) * 900, extract(epoch from started)::bigint / 3600 * 3600, extract(second from started)',
+  "extract(hour from started at time zone 'BST'), started at time zone 'UTC+2', started::time, started::date - 1, date(started)",
+  "date_bin('15 minutes', started, '2001-01-01'), date_trunc('week', started), to_char(started, 'YYYY-MM'), started + interval '1' day",
+  "started >= to_timestamp('2026-07-01 12:00:00.000000', 'YYYY-MM-DD HH24:MI:SS.US'), started >= to_date('2026-07-02', 'YYYY-MM-DD')",
+  String.raw`log ~ 'IOException.*Caused by', place ->> 'name' ~ '^\w+$', substring(log from '(\w+):'), log like '%\_%', E'a\tb\u00e4', $$it's$$`,
+  "format('job %s', id), owner::varchar(2), owner || id, concat(owner, cost, id > 1), owner = current_user, pg_typeof(cost)",
+  "tags @> '{a}', 'b' = any(tags), 'a' <> all(tags), tags[1], tags[-1], tags[2:], cardinality(tags), array_to_string(tags, '+'), id = any('{1,7}')",
+  'id::text, id as Total, id as "Kept", id + 1, true, null, case when id > 1 then owner end, (select 1), (select max(id) from jobs), array[id]',
+  "coalesce(owner, '-'), trim(log), nullif(id, 1), interval '1 day', date '2026-01-01', exists (select 1), id, id",
+  'rank() over (order by owner desc), avg(id) over (order by id rows 1 preceding), 100.0 * id / sum(id) over (), lag(cost::numeric, 1, 0) over (order by id)',
+  'generate_series(1, 2), id',
+  "regexp_matches(owner, 'a(.)a')",
+  "(select count(*) / 2 from jobs j where j.id / 2 <= jobs.id), id in (select id / 2 from jobs), (id, owner) < (7, 'b')",
+  "id & 3 || 'x', id # 1, id << 1 | 1, ~id, 2 ^ id::int / 3",
+];
+
+export const STATEMENTS = [
+  ...ITEMS.map((items) => `select ${items} from jobs order by jobs.id`),
+  'select sum(cost::numeric), round(sum(cost)::numeric, 6), avg(id), round(avg(cost)::numeric, 5), sum(id) / count(*), count(*) / 3 from jobs',
+  'select count(*) from jobs where cost::numeric > 0.0004 and cost::numeric / 7 < 1',
+  'select max(cost::numeric / 7e12) > 0, count(*) from jobs',
+  'select sum(cost::numeric * 1e22) from jobs',
+  'select owner, count(*) from jobs group by owner order by count desc, owner desc',
+  'select owner, avg(id) as mean from jobs group by 1 having avg(id) > 1.5 order by mean desc',
+  'select owner, avg(id) from jobs group by 1 order by 2',
+  'select id / 4.0 as part, round(id / 4.0), count(*) from jobs group by id / 4.0 order by 1',
+  "select date_trunc('day', started), max(finished) - min(started) from jobs group by 1 order by 1",
+  'select distinct id / 7 * 1.0 / 4 from jobs order by 1 desc',
+  'select distinct on (owner) owner, id from jobs order by owner desc, id desc',
+  'select id::text from jobs order by id',
+  'select owner, sum(id) from jobs group by rollup (owner) order by grouping(owner), 1 desc',
+  "select string_agg(owner, ',' order by log desc, id), array_agg(distinct owner order by owner desc), json_agg(id order by id) from jobs",
+  'select percentile_cont(0.5) within group (order by id), percentile_disc(0.5) within group (order by id), mode() within group (order by owner) from jobs',
+  'select percentile_cont(0.9) within group (order by cost desc), percentile_disc(0.3) within group (order by id desc) from jobs',
+  'with halves as (select id / 2 as half, cost::numeric as exact from jobs) select half / 2, exact * 2 from halves order by half',
+  'with recursive r(n) as (select 9 union all select n / 2 from r where n > 0) select * from r',
+  'select count, Mean from (select count(*), avg(id) as Mean from jobs) t',
+  "select id from jobs union select '3' union select 2.5 order by 1 desc",
+  'select owner from jobs union all select null order by owner desc limit 2 offset 1',
+  'select * from (select id from jobs) a join (select id from jobs) b on a.id = b.id / 2 order by 1',
+  'select j.id, half from jobs j, lateral (select j.id / 2 as half) l order by 1',
+  'select id, tag from jobs, unnest(tags) as tag order by 1, 2',
+  'select id, t.* from jobs left join unnest(tags) with ordinality t on true order by 1, 2',
+  'select key, value from jobs, json_each_text(place) where id = 1 order by 1',
+  "select size from jobs, jsonb_array_elements_text(place::jsonb -> 'sizes') as sizes(size) order by 1",
+  "select g, g / 2, date '2026-01-01' + g from generate_series(1, 3) g",
+  "select day::date, count(id) from generate_series('2026-06-30'::date, '2026-07-02', '1 day') day left join jobs on started::date = day group by 1 order by 1",
+  "values (1, 'a'), (2.5, null) order by 2 desc",
+  "select '\\x000000ff'::bytea, length('\\x00ff'::bytea), 'ab'::bytea = '\\x6162', encode('\\x00ff', 'hex')",
+  // What postgres_fdw sends.
+  "SELECT id, owner FROM public.jobs WHERE ((id > 1)) AND ((owner ~~ 'a%'::text)) AND ((id = ANY ('{7,2}'::bigint[]))) ORDER BY id ASC NULLS LAST LIMIT 5::bigint",
+  'SELECT NULL FROM public.jobs',
+];
+
+/** PostgreSQL has an answer for these, and DuckDB another. */
+export const REFUSED_STATEMENTS = [
+  "select 'abc' similar to 'a%' from jobs",
+  'select user from jobs',
+  'select version() from jobs',
+  "select owner::char(5) || '.' from jobs",
+  "select date_trunc('century', started) from jobs",
+  'select (id, owner) from jobs',
+  'select j from jobs j',
+  "select place ->> '$.name' from jobs",
+  'select id from jobs order by place::jsonb',
+  "select id from jobs where started > 'yesterday'",
+  "select substring(log from '(.*?)O(\\w+)') from jobs",
+  'select id from jobs tablesample system (100)',
+  'select unnest(array[[1, 2], [3, 4]])',
+];
