@@ -16,4 +16,4 @@ QUERIES = [
 for engine in ("connectorx", "adbc"):
     for query in QUERIES:
         frame = polars.read_database_uri(query, URI, engine=engine)
-        print(engine, frame.schema, frame.write_csv())
+        print(engine, frame.schema, *frame.to_arrow().to_pylist(), sep="\n")

@@ -39,6 +39,8 @@ export async function startPostgres(parent: string): Promise<Postgres> {
   ];
   const server = spawn(join(programs, 'postgres'), ['-D', folder, ...settings.flatMap((each) => ['-c', each])], {
     ...user,
+    // postgres_fdw looks for a client certificate there.
+    env: { ...process.env, HOME: folder },
     stdio: 'ignore',
   });
   const exit = once(server, 'exit');
