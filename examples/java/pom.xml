@@ -13,7 +13,7 @@
   <properties>
     <java.version>25</java.version>
     <chronik.group>io.chronik</chronik.group>
-    <chronik.version>0.8.0</chronik.version>
+    <chronik.version>0.9.0</chronik.version>
     <!-- What `npm run release` has built. -->
     <chronik.repository>${project.baseUri}../../release/maven</chronik.repository>
   </properties>

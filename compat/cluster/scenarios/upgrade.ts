@@ -12,8 +12,8 @@ import { refuses } from './refusals.ts';
 import { allInSync, ms, type Scenario } from './scenario.ts';
 import { searchUpgrade } from './search-upgrade.ts';
 
-/** The only earlier release that runs beside this one. */
-const PREVIOUS = '0.7.0';
+/** The latest release that runs beside this one. */
+const PREVIOUS = '0.8.0';
 
 /** Restarts a node with another chronik-server; undefined: the one under test. */
 async function replace(node: ClusterNode, cluster: Cluster, program: string | undefined): Promise<void> {
