@@ -31,6 +31,7 @@ export class CostCheck {
   /** The entries that coordinators have appended while the data disk hung. Unlike producers, they do not wait for memory. */
   private readonly unpaced = new WeakMap<RaftPartition, Set<Index>>();
   private readonly seenTo = new WeakMap<RaftPartition, Index>();
+  private readonly ledTerms = new WeakMap<RaftPartition, number>();
   private looks = 0;
 
   constructor(nodes: readonly BrokerNode[], tailBytes: number, walBytes: number) {
@@ -46,17 +47,24 @@ export class CostCheck {
       if (replicas === undefined) continue;
       const traffic = this.traffic.get(replicas) ?? { sent: 0, missed: 0 };
       this.traffic.set(replicas, traffic);
-      let [heldBytes, unpacedBytes] = [0, 0];
+      let [heldBytes, unpacedBytes, largestBytes] = [0, 0, 0];
       for (const replica of replicas.all()) {
         if (!this.replayedTo.has(replica)) this.watch(replica, traffic, () => replicas.isAtReserve(id));
         const unpaced = this.noteUnpaced(replica, disk.isDataHung);
         if (!countsMemory) continue;
-        for (const entry of this.heldEntries(replica))
+        for (const entry of this.heldEntries(replica)) {
+          largestBytes = Math.max(largestBytes, chargeOf([entry]));
           if (unpaced?.has(entry.index) === true) unpacedBytes += entry.data.length;
           else heldBytes += chargeOf([entry]);
+        }
       }
-      check(heldBytes <= TAILS_MAX * this.tailBytes + SPARE_BYTES, 'memory stays within its limit', () => {
-        return `n${id} holds ${heldBytes} bytes of committed entries, and memory.tail.bytes is ${this.tailBytes}`;
+      // Each peer can exceed its budget by one entry, and so can the last request of a producer.
+      const spareBytes = Math.max(
+        SPARE_BYTES,
+        this.nodes.filter((each) => each.replicas !== undefined).length * largestBytes,
+      );
+      check(heldBytes <= TAILS_MAX * this.tailBytes + spareBytes, 'memory stays within its limit', () => {
+        return `n${id} holds ${heldBytes} bytes of committed entries of up to ${largestBytes}, and memory.tail.bytes is ${this.tailBytes}`;
       });
       check(unpacedBytes <= this.walBytes, 'memory stays within its limit', () => {
         return `n${id} holds ${unpacedBytes} bytes that its coordinators wrote while its disk hung, and wal.bytes is ${this.walBytes}`;
@@ -71,8 +79,11 @@ export class CostCheck {
     if (!COORDINATED.includes(replica.topic)) return undefined;
     const { lastIndex } = replica.log;
     const unpaced = this.unpaced.getOrInsertComputed(replica, () => new Set());
-    if (isDataHung && replica.isLeader)
-      for (let index = (this.seenTo.get(replica) ?? lastIndex) + 1; index <= lastIndex; index++) unpaced.add(index);
+    if (replica.isLeader) this.ledTerms.set(replica, replica.group.term);
+    // By term, since the node may have handed over after it appended an entry, and before this look.
+    if (isDataHung)
+      for (let index = (this.seenTo.get(replica) ?? lastIndex) + 1; index <= lastIndex; index++)
+        if (replica.log.termAt(index) === this.ledTerms.get(replica)) unpaced.add(index);
     this.seenTo.set(replica, lastIndex);
     return unpaced;
   }

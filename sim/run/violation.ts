@@ -66,7 +66,10 @@ export type Invariant =
   | 'progress with a healthy majority'
   /** After healing, moves and rebuilds finish while producers go on, each with one snapshot. */
   | 'moves finish'
-  /** Committed entries take at most twice `memory.tail.bytes`, plus 32 KiB and what the start has replayed. */
+  /**
+   * Committed entries take at most twice `memory.tail.bytes`, plus 32 KiB or one entry for each node, and what the start
+   * has replayed. What coordinators append while the data disk hangs takes at most `wal.bytes`.
+   */
   | 'memory stays within its limit'
   /** A process gets at most 1.2 times what it lacked, plus 32 KiB. Snapshots and full or failed logs do not count. */
   | 'missed entries are sent once'
