@@ -132,7 +132,7 @@ export const connect: Check = {
     const provided = { ...mirror, 'tasks.max': `$\{file:${folder}/secrets:number}` };
     assert.match(
       await ask(`${CONNECTORS}?dryRun=true`, { name: MIRROR, config: provided }),
-      /tasks\.max: The value from/,
+      /tasks\.max: .*the value resolved from the config provider/,
     );
     await ask(CONNECTORS, { name: MIRROR, config: mirror });
     assert.match(
