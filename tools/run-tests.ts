@@ -1,10 +1,9 @@
 // npm run test:unit [-- [--slow[=PATTERN]] FILE...]: runs tests on every core. Default: all but the slow ones. Otherwise those of
-// the given files and patterns, and with --slow those in slow-tests.ts that match the pattern.
+// the given files and patterns, and with --slow the files *.slow.ts that match the pattern.
 import { execFileSync, spawn } from 'node:child_process';
 import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import { join, matchesGlob, resolve } from 'node:path';
-import { SLOW_TESTS } from './slow-tests.ts';
 import { V8_FLAGS } from './v8-flags.ts';
 
 /** Time limit of one test. It only ends tests that hang, and is long enough for a busy machine. */
@@ -41,7 +40,7 @@ function programsFor(tests: readonly string[], directory: string): string[] {
 
 const slowFlag = process.argv.find((argument) => /^--slow(=|$)/.test(argument));
 const withSlow = slowFlag !== undefined;
-const slow = SLOW_TESTS.filter((file) => matchesGlob(file, slowFlag?.split('=')[1] ?? '**'));
+const slow = globSync('test/**/*.slow.ts').filter((file) => matchesGlob(file, slowFlag?.split('=')[1] ?? '**'));
 const given = process.argv.slice(2).filter((argument) => argument !== slowFlag);
 const isDefault = given.length === 0 && !withSlow;
 const isSimulator = given.length > 0 && given.every((file) => file.startsWith('test/sim/'));
@@ -54,7 +53,7 @@ const parameters = [
   '--test-reporter=spec',
   `--test-timeout=${isSimulator ? SIMULATOR_TEST_MS_MAX : TEST_MS_MAX}`,
   `--test-concurrency=${CONCURRENCY}`,
-  ...(isDefault ? programsFor(globSync('test/**/*.test.ts', { exclude: SLOW_TESTS }), directory) : []),
+  ...(isDefault ? programsFor(globSync('test/**/*.test.ts'), directory) : []),
   ...(withSlow ? programsFor(slow, directory) : []),
   ...given,
 ];

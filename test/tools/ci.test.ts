@@ -16,7 +16,6 @@ import { BUDGET_SECONDS, durationOf, type Machine, planEach, planWithin } from '
 import type { Verdict } from '../../tools/ci/records.ts';
 import { namesOf } from '../../tools/ci/report.ts';
 import { CHECKS, SUITES } from '../../tools/ci/suites/index.ts';
-import { SLOW_TESTS } from '../../tools/slow-tests.ts';
 
 const onLinux = { skip: process.platform !== 'linux' };
 /** What `npm ci` takes before the plan is made. */
@@ -267,10 +266,9 @@ test('one check runs each slow test that `npm test` leaves out', () => {
   const patterns = CHECKS.flatMap(({ commands }) => /--slow=([^']+)/.exec(commands.join())?.[1] ?? []);
   const countOf = (file: string): number => patterns.filter((pattern) => matchesGlob(file, pattern)).length;
   assert.deepEqual(
-    SLOW_TESTS.filter((file) => countOf(file) !== 1),
+    globSync('test/**/*.slow.ts').filter((file) => countOf(file) !== 1),
     [],
   );
-  assert.deepEqual(globSync(SLOW_TESTS).sort(), SLOW_TESTS);
 });
 
 test('an unknown check is an error', async () => {

@@ -38,8 +38,8 @@ export const simulator = suite('simulator', 'whole clusters on virtual time, and
     commands: [
       furtherSeeds('core'),
       furtherSeeds('log'),
-      `TEST_SEED=$SEED TEST_SEEDS=10 ${tests('test/replication/faults.test.ts')}`,
-      `TEST_SEED=$SEED TEST_SEEDS=100 CHRONIK_LOG_KILLS=20 ${tests('test/log/crash.test.ts test/log/kill.test.ts')}`,
+      `TEST_SEED=$SEED TEST_SEEDS=10 ${tests('test/replication/faults.slow.ts')}`,
+      `TEST_SEED=$SEED TEST_SEEDS=100 CHRONIK_LOG_KILLS=20 ${tests('test/log/crash.slow.ts test/log/kill.slow.ts')}`,
     ],
   },
   {
