@@ -7,7 +7,9 @@ import { CLIENTS } from './suites/shared.ts';
 export const BUDGET_SECONDS = 17 * 60;
 /** What the first installation of all clients, or of one other step of compat/setup.sh, adds to a run. */
 const INSTALL_SECONDS = 180;
-const S3_INSTALL_SECONDS = 360;
+/** These steps compile a large Go program. */
+const COMPILING_STEPS = ['s3', 'shippers'];
+const COMPILE_SECONDS = 360;
 
 export interface Plan {
   /** Checks that run, however long they take. */
@@ -46,7 +48,7 @@ export function durationOf(checks: readonly Check[], { isInstalled }: Machine): 
   );
   const installing = missing
     .values()
-    .reduce((sum, step) => sum + (step === 's3' ? S3_INSTALL_SECONDS : INSTALL_SECONDS), 0);
+    .reduce((sum, step) => sum + (COMPILING_STEPS.includes(step) ? COMPILE_SECONDS : INSTALL_SECONDS), 0);
   const before = secondsOf('build') + installing + recordedSecondsOf([...first, ...alone]);
   return before + Math.max(recordedSecondsOf(foreground), recordedSecondsOf(background));
 }

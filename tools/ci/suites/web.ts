@@ -41,7 +41,8 @@ export const web = suite('web', 'the console, SQL and Iceberg', [
   },
   {
     name: 'shippers',
-    shows: "rsyslog, syslog-ng, Elasticsearch's clients and OpenTelemetry's SDKs, and a leader that is killed",
+    shows:
+      "rsyslog, syslog-ng, winston, Elasticsearch's clients, OpenTelemetry's SDKs and Collector, and a leader that is killed",
     needs: ['javascript', 'shippers'],
     commands: ['node compat/run.ts web/shippers'],
   },
