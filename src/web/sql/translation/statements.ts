@@ -1,5 +1,5 @@
 import { DuckError } from '../engine/duck-thread.ts';
-import { constantOf, type SyntaxNode } from '../engine/nodes.ts';
+import { constantOf, type SyntaxNode, visit } from '../engine/nodes.ts';
 import { columnSql, Expressions } from './expressions.ts';
 import type { Scope } from './scope.ts';
 import { UNKNOWN, type Value } from './value.ts';
@@ -91,8 +91,10 @@ export abstract class Statements extends Expressions {
     if (scope.groupKeys.size > 0) [values, aliases] = await this.#items(items, scope);
     const { where_clause, having, qualify } = node;
     const conditions = await this.withValues({ where_clause, having, qualify }, scope);
-    const isShown = place === 'result' && sortsOnlyByItems(node, aliases);
-    const shown = values.map((value) => (isShown ? this.shown(value) : undefined));
+    const shown = values.map((value, at) => {
+      const sql = place === 'result' ? this.shown(value) : undefined;
+      return sql !== undefined && isOnlySortedBy(node, items[at]!) ? sql : undefined;
+    });
     const modifiers = await this.#modifiers(node, scope, async (key) => {
       const name = bareName(key);
       const named = items.findIndex((item, at) => (aliases[at] || lastName(item))?.toLowerCase() === name);
@@ -223,27 +225,21 @@ function keysOf(modifier: SyntaxNode): SyntaxNode[] {
   return [...orders.map(({ expression }) => expression), ...((modifier['distinct_on_targets'] ?? []) as SyntaxNode[])];
 }
 
-/** Whether nothing refers to the items of a select list, except whole entries of its ORDER BY. */
-function sortsOnlyByItems(node: SyntaxNode, aliases: readonly string[]): boolean {
+/** Whether nothing refers to an item of a select list, except whole entries of its ORDER BY. */
+function isOnlySortedBy(node: SyntaxNode, item: SyntaxNode): boolean {
   const modifiers = node['modifiers'] as readonly SyntaxNode[];
   const keys = modifiers.flatMap(keysOf);
   const items = node['select_list'] as readonly SyntaxNode[];
   if (modifiers.some(({ type }) => type === 'DISTINCT_MODIFIER') || node['aggregate_handling'] !== 'STANDARD_HANDLING')
     return false;
   if (hasStar(keys) || (hasStar(items) && keys.some((key) => constantOf(key) !== undefined))) return false;
-  const others = [
-    items,
-    keys.filter((key) => bareName(key) === undefined),
-    node['having'],
-    node['qualify'],
-    node['where_clause'],
-  ];
-  // A name within an item may also be the column that the item is computed from.
-  const isUsed = (alias: string, at: number): boolean =>
-    JSON.stringify([items.toSpliced(at, 1), others.slice(1)])
-      .toLowerCase()
-      .includes(`"column_names":[${JSON.stringify(alias.toLowerCase())}]`);
-  return !aliases.some((alias, at) => items[at]!['alias'] !== '' && isUsed(alias, at));
+  const alias = String(item['alias']).toLowerCase();
+  const others = [items.filter((each) => each !== item), keys.filter((key) => bareName(key) === undefined)];
+  let isUsed = false;
+  visit(alias === '' ? [] : [others, node['having'], node['qualify'], node['where_clause']], (each) => {
+    isUsed ||= bareName(each) === alias;
+  });
+  return !isUsed;
 }
 
 function hasStar(nodes: readonly SyntaxNode[]): boolean {
