@@ -202,7 +202,7 @@ function readZone(text: string): string | undefined {
     return Math.abs(posixOffset(text)!) < 24 * 60 ? text.toUpperCase() : undefined;
   try {
     const name = hours === undefined ? text : `Etc/GMT${hours > 0 ? '' : '+'}${-hours}`;
-    return /^[a-z][\w/+-]*$/i.test(name) ? Temporal.Now.zonedDateTimeISO(name).timeZoneId : undefined;
+    return /^[a-z]/i.test(name) ? new Temporal.ZonedDateTime(0n, name).timeZoneId : undefined;
   } catch (error) {
     if (error instanceof RangeError) return undefined;
     throw error;

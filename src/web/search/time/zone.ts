@@ -1,10 +1,10 @@
 import { DAY_MS, parseOffset, UTC, type Zone } from '../../values/index.ts';
 import { SearchError } from '../request/search-error.ts';
 
-/** Maximum days whose offset a zone caches; a call to Intl takes microseconds. */
+/** Maximum days whose offset a zone caches; a call to Temporal takes microseconds. */
 const DAYS_MAX = 10_000;
 const ZONES_MAX = 16;
-/** The latest time that Intl supports. */
+/** The latest time that Temporal supports. */
 const TIME_MS_MAX = 8.64e15;
 
 const zones = new Map<string | undefined, Zone>();
@@ -14,12 +14,10 @@ export function parseZone(name: string | undefined): Zone {
   const fixedMs = parseOffset(name ?? 'Z');
   if (fixedMs !== undefined) return fixedMs === 0 ? UTC : () => fixedMs;
   try {
-    const zone =
-      zones.get(name) ?? namedZone(new Intl.DateTimeFormat('en-US', { timeZone: name, timeZoneName: 'longOffset' }));
-    if (zones.size >= ZONES_MAX) zones.clear();
-    zones.set(name, zone);
-    return zone;
-  } catch {
+    if (zones.size >= ZONES_MAX && !zones.has(name)) zones.clear();
+    return zones.getOrInsertComputed(name, () => namedZone(new Temporal.ZonedDateTime(0n, name!).timeZoneId));
+  } catch (error) {
+    if (!(error instanceof RangeError)) throw error;
     throw new SearchError(
       `there is no time zone [${name}]: write it as Europe/Berlin or +02:00`,
       'illegal_argument_exception',
@@ -27,19 +25,16 @@ export function parseZone(name: string | undefined): Zone {
   }
 }
 
-function namedZone(format: Intl.DateTimeFormat): Zone {
-  const ask: Zone = (ms) => {
-    const text = format.format(Math.max(-TIME_MS_MAX, Math.min(TIME_MS_MAX, ms)));
-    const [, sign, hours = 0, minutes = 0, seconds = 0] = /GMT([+-])(\d+):(\d+)(?::(\d+))?/.exec(text) ?? [];
-    return (sign === '-' ? -1_000 : 1_000) * (Number(hours) * 3_600 + Number(minutes) * 60 + Number(seconds));
-  };
+function namedZone(name: string): Zone {
+  const offsetOf = (time: Temporal.ZonedDateTime): number => time.offsetNanoseconds / 1e6;
   const days = new Map<number, readonly [before: number, changeMs: number, after: number]>();
   return (ms) => {
-    const start = Math.floor(ms / DAY_MS) * DAY_MS;
+    const start = Math.floor(Math.max(-TIME_MS_MAX, Math.min(TIME_MS_MAX, ms)) / DAY_MS) * DAY_MS;
     let day = days.get(start);
     if (day === undefined) {
-      const [before, after] = [ask(start), ask(start + DAY_MS)];
-      day = [before, before === after ? start : changeBetween(ask, start, start + DAY_MS), after];
+      const time = Temporal.Instant.fromEpochMilliseconds(start).toZonedDateTimeISO(name);
+      const change = time.getTimeZoneTransition('next');
+      day = [offsetOf(time), change?.epochMilliseconds ?? Number.POSITIVE_INFINITY, offsetOf(change ?? time)];
       if (days.size >= DAYS_MAX) days.clear();
       days.set(start, day);
     }
