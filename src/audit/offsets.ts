@@ -115,8 +115,7 @@ function commitObserver(services: ObserverServices): Observer<OffsetCommitReques
         return { topic: nameOf(name, topicId), partition: partitionIndex, offset: committedOffset };
       }),
     );
-    const recent = connections.get(connection) ?? recentCommits(services, context);
-    connections.set(connection, recent);
+    const recent = connections.getOrInsertComputed(connection, () => recentCommits(services, context));
     const hasEntry = forwardedFor !== undefined || !recent.continuesSeries(groupId, commitOf(wanted));
     const reading = hasEntry ? committedOffsets(services, groupId) : Promise.resolve([]);
     return reading.then((before): Describe<OffsetCommitResponseInput> => {

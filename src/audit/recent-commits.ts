@@ -47,8 +47,7 @@ export class RecentCommits {
   note(group: string, commit: Commit, hasEntry: boolean): void {
     if (commit.size === 0) return;
     if (this.#size > PARTITIONS_MAX) this.#forgetUntil(Number.POSITIVE_INFINITY);
-    const positions = this.#groups.get(group) ?? new Map<string, Position>();
-    this.#groups.set(group, positions);
+    const positions = this.#groups.getOrInsertComputed(group, () => new Map<string, Position>());
     if (hasEntry)
       this.#reportAll(
         group,

@@ -173,8 +173,7 @@ async function groupsByTopic(
         damaged.push({ topicId, damage });
         continue;
       }
-      const groups = found.get(topicKey({ topic, topicId })) ?? new Map<string, GroupNote>();
-      found.set(topicKey({ topic, topicId }), groups);
+      const groups = found.getOrInsertComputed(topicKey({ topic, topicId }), () => new Map<string, GroupNote>());
       if (note.savedMs >= (groups.get(note.group)?.savedMs ?? 0)) groups.set(note.group, { ...note, offsets });
     }
   }

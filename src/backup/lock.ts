@@ -70,8 +70,7 @@ async function acquire(store: ObjectStore, options: LockOptions): Promise<string
     const storeMs = locks.get(key)?.[0]?.modifiedMs ?? 0;
     locks.delete(key);
     const isFresh = ({ key, modifiedMs }: StoredObject): boolean => {
-      const sinceMs = seenMs.get(`${key} ${modifiedMs}`) ?? clock.monotonicMs();
-      seenMs.set(`${key} ${modifiedMs}`, sinceMs);
+      const sinceMs = seenMs.getOrInsertComputed(`${key} ${modifiedMs}`, () => clock.monotonicMs());
       return Math.max(storeMs - modifiedMs, clock.monotonicMs() - sinceMs) < LEASE_MS;
     };
     let rival: string | undefined;

@@ -124,8 +124,7 @@ export class KafkaClient {
     const known = this.#connections.get(key);
     if (known?.isOpen === true) return known;
     // Concurrent callers share one connection; a second one would never be closed.
-    const opening = this.#opening.get(key) ?? this.#open(key, address);
-    this.#opening.set(key, opening);
+    const opening = this.#opening.getOrInsertComputed(key, () => this.#open(key, address));
     return opening;
   }
 

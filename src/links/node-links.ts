@@ -109,8 +109,10 @@ export class NodeLinks {
     for (const [name, { createdMs }] of this.#controls)
       if (!isController || links.get(name)?.createdMs !== createdMs) void this.#endControl(name);
     for (const [name, link] of links) {
-      const copier = this.#copiers.get(name) ?? new MirrorFetcher(this.#services, link, () => this.#laneCount());
-      this.#copiers.set(name, copier);
+      const copier = this.#copiers.getOrInsertComputed(
+        name,
+        () => new MirrorFetcher(this.#services, link, () => this.#laneCount()),
+      );
       copier.follow(link, this.#store.topics(link));
       if (isController && !this.#controls.has(name)) this.#controls.set(name, this.#startControl(link));
     }

@@ -55,8 +55,7 @@ export class TopicViews {
   observe(id: Uuid, leaders: readonly LeaderState[]): readonly MetadataChange[] {
     const base = this.#state.topicById(id);
     if (base === undefined) return [];
-    const observed = this.#observed.get(id) ?? [];
-    this.#observed.set(id, observed);
+    const observed = this.#observed.getOrInsertComputed(id, () => []);
     const changes: MetadataChange[] = [];
     // Compares partitions, not whole topics: a failover reports a thousand partitions one by one.
     for (const leader of leaders) {

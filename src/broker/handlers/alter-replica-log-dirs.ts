@@ -35,8 +35,7 @@ export function alterReplicaLogDirsHandler(
       const topics = new Map<string, AlterReplicaLogDirsResponseAlterReplicaLogDirPartitionResultInput[]>();
       for (const { path, topics: wanted } of request.dirs) {
         for (const { name, partitions } of wanted) {
-          const results = topics.get(name) ?? [];
-          topics.set(name, results);
+          const results = topics.getOrInsertComputed(name, () => []);
           for (const partitionIndex of partitions) {
             const errorCode = path === logDir ? errorOf(services, name, partitionIndex) : ErrorCode.LOG_DIR_NOT_FOUND;
             results.push({ partitionIndex, errorCode });

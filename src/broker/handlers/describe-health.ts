@@ -48,8 +48,9 @@ export function describeHealthHandler({
 function withVisibleNames(facts: DiagnosisInput, isVisible: (topic: string) => boolean): DiagnosisInput {
   const names = new Map<string, string>();
   const renamed = <Partition extends { readonly topic: string }>(each: Partition): Partition => {
-    const topic = names.get(each.topic) ?? (isVisible(each.topic) ? each.topic : `${HIDDEN_TOPIC}${names.size}`);
-    names.set(each.topic, topic);
+    const topic = names.getOrInsertComputed(each.topic, () =>
+      isVisible(each.topic) ? each.topic : `${HIDDEN_TOPIC}${names.size}`,
+    );
     return { ...each, topic };
   };
   const { cluster } = facts;

@@ -24,8 +24,7 @@ export class IamTokens {
   async get(request: TokenRequest): Promise<string> {
     for (const [key, { renewalMs }] of this.#entries) if (performance.now() >= renewalMs) this.#entries.delete(key);
     const key = JSON.stringify(request);
-    const entry = this.#entries.get(key) ?? newEntry(request);
-    this.#entries.set(key, entry);
+    const entry = this.#entries.getOrInsertComputed(key, () => newEntry(request));
     const answer = await entry.answer;
     if ('token' in answer) return answer.token;
     const sentence = `the login has failed: no token for Amazon MSK: ${answer.failure}`;

@@ -40,8 +40,7 @@ export function sendBatch(
   batch: Buffer,
   options: SendOptions = {},
 ): Promise<number> {
-  const writer = writers.get(client) ?? new BatchWriter(client);
-  writers.set(client, writer);
+  const writer = writers.getOrInsertComputed(client, () => new BatchWriter(client));
   return writer.send(to, batch, options);
 }
 

@@ -95,8 +95,7 @@ export class Producers {
   async use<Result>(partition: string, work: (sequence: Sequence) => Promise<Result>): Promise<Result> {
     let sequence = this.#take(partition);
     while (sequence === undefined) {
-      const queue = this.#waiting.get(partition) ?? [];
-      this.#waiting.set(partition, queue);
+      const queue = this.#waiting.getOrInsertComputed(partition, () => []);
       await new Promise<void>((resolve) => queue.push(resolve));
       sequence = this.#take(partition);
     }

@@ -104,8 +104,7 @@ export class LeaderReportHandler implements ControllerTask {
     const { state } = this.#metadata;
     const news = new Map<Uuid, LeaderTuple[]>();
     const add = (topicId: Uuid, leader: LeaderTuple): void => {
-      const ofTopic = news.get(topicId) ?? [];
-      news.set(topicId, ofTopic);
+      const ofTopic = news.getOrInsertComputed(topicId, () => []);
       ofTopic.push(leader);
     };
     for (const [topicId, partition, leaderEpoch, isr, voters, learners, joint, target, epoch = 0] of reports) {

@@ -166,8 +166,7 @@ function sumsOf(
     const { topic, partition, offset, finished } = position;
     const [from, end] = [offset ?? starts.get(keyOf(position)), ends.get(keyOf(position))];
     if (from === undefined || end === undefined) return undefined;
-    const sum = sums.get(topic) ?? { topic, lag: 0, committed: 0, end: 0, behind: [] };
-    sums.set(topic, sum);
+    const sum = sums.getOrInsertComputed(topic, () => ({ topic, lag: 0, committed: 0, end: 0, behind: [] }));
     const lag = lagOf(offset === undefined ? null : offset + finished, end) ?? 0;
     if (lag > 0) sum.behind.push({ partition, offset: from + finished });
     sum.lag += lag;

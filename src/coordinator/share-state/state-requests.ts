@@ -59,8 +59,7 @@ export class StateRequests {
     isWanted: () => boolean,
   ): Promise<Result | undefined> {
     const name = `${nodeId}/${api.apiKey}/${key.groupId}`;
-    const queue = this.#queues.get(name) ?? { waiting: [], inFlight: 0, isPlanned: false };
-    this.#queues.set(name, queue);
+    const queue = this.#queues.getOrInsertComputed(name, () => ({ waiting: [], inFlight: 0, isPlanned: false }));
     return new Promise((resolve, reject) => {
       queue.waiting.push({ key, item, isWanted, resolve, reject } as Waiting<unknown, unknown>);
       if (queue.isPlanned || queue.inFlight >= REQUESTS_MAX) return;

@@ -59,8 +59,7 @@ export class StoredTransactions {
 
   /** Applies batches of `__transaction_state`. The replica knew that those below `committedOffset` are committed. */
   add({ partition, isComplete }: StoredLog, committedOffset: Offset, batches: Buffer): void {
-    const ids = this.#ids.get(partition) ?? new Map<string, ProducerId>();
-    this.#ids.set(partition, ids);
+    const ids = this.#ids.getOrInsertComputed(partition, () => new Map<string, ProducerId>());
     eachStoredRecord(batches, (key, bytes, offset) => {
       const record = transactionCodec.decode(key, bytes);
       if (record === undefined) return;

@@ -24,8 +24,7 @@ function* linesOf(groups: Iterable<GroupOffsets>): Iterable<string> {
     for (const { topic, topicId, partition, offset, leaderEpoch, metadata } of offsets) {
       // Some partitions may still have the offsets of a deleted topic with this name.
       const key = `${topic}/${topicId}`;
-      const entry = topics.get(key) ?? [topic, topicId, []];
-      topics.set(key, entry);
+      const entry = topics.getOrInsertComputed(key, () => [topic, topicId, []]);
       entry[2].push(metadata === '' ? [partition, offset, leaderEpoch] : [partition, offset, leaderEpoch, metadata]);
     }
     yield JSON.stringify([group, [...topics.values()]] satisfies Line);

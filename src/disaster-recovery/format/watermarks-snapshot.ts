@@ -81,8 +81,7 @@ export class Watermarks {
     const known = this.get(topicId, partition) ?? UNKNOWN;
     if (leaderEpoch <= known.leaderEpoch && startOffset === known.startOffset && highWatermark <= known.highWatermark)
       return false;
-    const numbers = this.#topics.get(topicId) ?? [];
-    this.#topics.set(topicId, numbers);
+    const numbers = this.#topics.getOrInsertComputed(topicId, () => []);
     while (numbers.length < NUMBERS * partition) numbers.push(-1);
     numbers[NUMBERS * partition] = Math.max(leaderEpoch, known.leaderEpoch);
     numbers[NUMBERS * partition + 1] = startOffset;

@@ -24,8 +24,7 @@ export function serveWatermarks(calls: NodeCalls, partitions: PartitionDirectory
       const { isLeader, leaderEpoch, logStartOffset, highWatermark } = status;
       if (!isLeader) continue;
       const key = keyOf(topicId, partition);
-      const numbers = entries.get(key) ?? [];
-      entries.set(key, numbers);
+      const numbers = entries.getOrInsertComputed(key, () => []);
       numbers.push(partition, leaderEpoch, logStartOffset, highWatermark);
     }
     return [...entries];

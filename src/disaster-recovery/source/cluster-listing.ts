@@ -25,8 +25,11 @@ export function seriesOf({ kind, partition }: Pick<SnapshotKey, 'kind' | 'partit
 export async function listClusters(store: ObjectStore, clusterId?: Uuid): Promise<ReadonlyMap<Uuid, ListedCluster>> {
   const clusters = new Map<Uuid, { clusterId: Uuid; copies: Map<string, ListedSnapshot[]>; successors: Uuid[] }>();
   const of = (id: Uuid) => {
-    const known = clusters.get(id) ?? { clusterId: id, copies: new Map<string, ListedSnapshot[]>(), successors: [] };
-    clusters.set(id, known);
+    const known = clusters.getOrInsertComputed(id, () => ({
+      clusterId: id,
+      copies: new Map<string, ListedSnapshot[]>(),
+      successors: [],
+    }));
     return known;
   };
   for await (const { key, modifiedMs } of store.list(clusterId === undefined ? CLUSTERS : `${CLUSTERS}${clusterId}/`)) {
@@ -35,8 +38,7 @@ export async function listClusters(store: ObjectStore, clusterId?: Uuid): Promis
     if (marker !== undefined) of(marker.clusterId).successors.push(marker.successorId);
     if (copy === undefined) continue;
     const { copies } = of(copy.clusterId);
-    const series = copies.get(seriesOf(copy)) ?? [];
-    copies.set(seriesOf(copy), series);
+    const series = copies.getOrInsertComputed(seriesOf(copy), () => []);
     series.unshift({ ...copy, modifiedMs });
   }
   return clusters;

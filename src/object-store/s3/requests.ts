@@ -46,8 +46,9 @@ export class S3Requests implements BucketRequests {
   }
 
   #clientFor(stallMs: number): S3Client {
-    const client = this.#clients.get(stallMs) ?? makeClient(this.#start, this.#region, this.#sender.meter, stallMs);
-    this.#clients.set(stallMs, client);
+    const client = this.#clients.getOrInsertComputed(stallMs, () =>
+      makeClient(this.#start, this.#region, this.#sender.meter, stallMs),
+    );
     return client;
   }
 

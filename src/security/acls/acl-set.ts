@@ -64,11 +64,7 @@ export class AclSet {
     const key = aclKey(acl);
     if (this.#keys.has(key)) return;
     this.#keys.add(key);
-    let resource = this.#byResource.get(acl.resourceType);
-    if (resource === undefined) {
-      resource = new ResourceAcls();
-      this.#byResource.set(acl.resourceType, resource);
-    }
+    const resource = this.#byResource.getOrInsertComputed(acl.resourceType, () => new ResourceAcls());
     const isPrefix = acl.patternType === PatternType.Prefixed;
     const rules = isPrefix ? resource.prefixed : resource.literal;
     const entry = { ...acl, network: readIpNetwork(acl.host) };

@@ -86,8 +86,7 @@ export class LagRecorder {
     const nowMs = this.#sources.clock.wallMs();
     this.#times[round % SAMPLES] = nowMs;
     for (const [group, topics] of lags) {
-      const known = this.#groups.get(group) ?? new Map<string, Series>();
-      this.#groups.set(group, known);
+      const known = this.#groups.getOrInsertComputed(group, () => new Map<string, Series>());
       for (const { topic, lag, committed, end, behind } of topics) {
         const series: Series = known.get(topic) ?? {
           values: new Float64Array(SAMPLES * FIGURES).fill(Number.NaN),

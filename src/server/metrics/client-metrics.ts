@@ -57,8 +57,7 @@ export function* clientMetricsText(telemetry: ClientTelemetry, { names, topics }
       const name = familyName(series.name);
       if (!isWanted(name)) continue;
       const type = typeOf(series);
-      const family = families.get(name) ?? { type, metric: series.name, samples: [], lines: 0 };
-      families.set(name, family);
+      const family = families.getOrInsertComputed(name, () => ({ type, metric: series.name, samples: [], lines: 0 }));
       // If clients disagree on the metric's type, the first one wins.
       if ((family.type === 'histogram') !== (type === 'histogram')) continue;
       family.samples.push([client, series]);

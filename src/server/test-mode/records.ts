@@ -55,8 +55,7 @@ export async function readRecords(
     });
     if (partitions instanceof KafkaError) return partitions.message;
     for (const { partition } of partitions) {
-      const state = read.get(partition) ?? { offset: 0, records: [] };
-      read.set(partition, state);
+      const state = read.getOrInsertComputed(partition, () => ({ offset: 0, records: [] }));
       for (let end = Number.POSITIVE_INFINITY; state.offset < end;) {
         const fetched = await fetcher.read({ topic, partition, offset: state.offset }, FETCH);
         for (const record of eachRecord(visibleRecords(fetched))) {

@@ -31,11 +31,7 @@ export class RemoteReadMetrics {
   readonly #topics = new Map<string, TopicReads>();
 
   topic(name: string): TopicReads {
-    let reads = this.#topics.get(name);
-    if (reads === undefined) {
-      reads = { requests: 0, bytes: 0, errors: 0 };
-      this.#topics.set(name, reads);
-    }
+    const reads = this.#topics.getOrInsertComputed(name, () => ({ requests: 0, bytes: 0, errors: 0 }));
     return reads;
   }
 

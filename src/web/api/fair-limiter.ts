@@ -49,8 +49,7 @@ export class FairLimiter {
 
   /** Returns undefined if the work may begin at once. `leave` must follow when it has had its turn. */
   enter(user: UserName): Promise<void> | undefined {
-    const share = this.#shares.get(user) ?? { running: 0, waiting: [] };
-    this.#shares.set(user, share);
+    const share = this.#shares.getOrInsertComputed(user, () => ({ running: 0, waiting: [] }));
     this.#count++;
     if (!this.hasRoom(user)) return new Promise((resolve) => share.waiting.push(resolve));
     this.#admit(user, share);

@@ -14,8 +14,10 @@ export class UserClients {
 
   async use<Result>(address: ClusterAddress, work: (kafka: KafkaClient) => Promise<Result>): Promise<Result> {
     const key = JSON.stringify([address.host, address.port, address.security?.login, address.security?.statedAddress]);
-    const client = this.#clients.get(key) ?? { kafka: new MetadataCachingClient([address], this.#clientId), uses: 0 };
-    this.#clients.set(key, client);
+    const client = this.#clients.getOrInsertComputed(key, () => ({
+      kafka: new MetadataCachingClient([address], this.#clientId),
+      uses: 0,
+    }));
     clearTimeout(client.timer);
     client.uses++;
     try {

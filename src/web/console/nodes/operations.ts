@@ -125,8 +125,7 @@ function createOperations(services: WebServices): Operations {
       .renew()
       .catch(() => {});
   const users = services.host.shared.get(createUsers);
-  const user = users.get(services.user?.name) ?? { all: new Map(), lastId: 0 };
-  users.set(services.user?.name, user);
+  const user = users.getOrInsertComputed(services.user?.name, () => ({ all: new Map(), lastId: 0 }));
   const warn = ({ title, done, total }: Operation): void =>
     services.logger.warn(
       { user: services.user?.name, done, total },

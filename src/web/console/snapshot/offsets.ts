@@ -31,8 +31,7 @@ export async function startsAndEnds(
       else indexes.push(partitionIndex);
     }
     for (const [leaderId, indexes] of led) {
-      const list = ledBy.get(leaderId) ?? [];
-      ledBy.set(leaderId, list);
+      const list = ledBy.getOrInsertComputed(leaderId, () => []);
       list.push({ name, partitions: indexes });
     }
   }
@@ -50,8 +49,7 @@ export async function startsAndEnds(
       }));
       const answer = await connection.ask(listOffsetsApi, { replicaId: -1, topics: asked });
       for (const { name, partitions } of answer.topics) {
-        const offsets = into.get(name) ?? [];
-        into.set(name, offsets);
+        const offsets = into.getOrInsertComputed(name, () => []);
         for (const { partitionIndex, errorCode, offset } of partitions)
           if (errorCode === ErrorCode.NONE) offsets[partitionIndex] = offset;
       }
@@ -93,8 +91,7 @@ export async function diskUse(client: KafkaClient, { brokers, topics }: Metadata
     let [logBytes, indexBytes] = [0, 0];
     for (const { name, partitions } of results.flatMap((folder) => folder.topics)) {
       const ids = leaders.get(name);
-      const ofTopic = sizes.get(name) ?? [];
-      sizes.set(name, ofTopic);
+      const ofTopic = sizes.getOrInsertComputed(name, () => []);
       for (const each of partitions) {
         logBytes += each.partitionSize;
         indexBytes += Math.max(0, each.indexSize);

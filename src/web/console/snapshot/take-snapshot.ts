@@ -193,8 +193,7 @@ function readers(groups: ReadonlyMap<string, GroupSnapshot>): (topic: string) =>
       byTopic = new Map();
       for (const group of groups.values())
         for (const [name, partitions] of Map.groupBy(group.partitions, (each) => each.topic)) {
-          const list = byTopic.get(name) ?? [];
-          byTopic.set(name, list);
+          const list = byTopic.getOrInsertComputed(name, () => []);
           list.push({ group: group.id, lag: totalLagOf(partitions), partitions });
         }
       for (const list of byTopic.values()) list.sort((a, b) => (b.lag ?? -1) - (a.lag ?? -1));

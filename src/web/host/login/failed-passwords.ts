@@ -55,11 +55,10 @@ export class FailedPasswords {
       if (untilMs > nowMs && this.#guesses.size < ENTRIES_MAX) break;
       this.#guesses.delete(oldest);
     }
-    let guesses = this.#guesses.get(key);
-    if (guesses === undefined) {
-      guesses = { untilMs: nowMs + GUESS_WINDOW_SECONDS * 1_000, passwords: new Set() };
-      this.#guesses.set(key, guesses);
-    }
+    const guesses = this.#guesses.getOrInsertComputed(key, () => ({
+      untilMs: nowMs + GUESS_WINDOW_SECONDS * 1_000,
+      passwords: new Set(),
+    }));
     return guesses;
   }
 }

@@ -151,8 +151,7 @@ export class Commit {
   }
 
   async #enter(specId: number, entry: ManifestEntry): Promise<void> {
-    const entries = this.#entries.get(specId) ?? [];
-    this.#entries.set(specId, entries);
+    const entries = this.#entries.getOrInsertComputed(specId, () => []);
     if (entries.push(entry) === MANIFEST_ENTRIES) await this.#writeManifest(specId);
   }
 

@@ -153,8 +153,7 @@ export class TailReader {
       this.#behindSince.delete(partition);
       return 0;
     }
-    const sinceMs = this.#behindSince.get(partition) ?? performance.now();
-    this.#behindSince.set(partition, sinceMs);
+    const sinceMs = this.#behindSince.getOrInsertComputed(partition, () => performance.now());
     if (performance.now() - sinceMs < this.#behindMsMax) return 0;
     const continued = endOffset - CONTINUE_BEFORE_END;
     this.#positions.set(partition, continued);

@@ -244,8 +244,7 @@ export class RunningSearch {
     const current = this.request.isCurrent ? { current: await this.#currentOffsets(topic, signal) } : {};
     const stored = await this.#storeOf(topic);
     const own = { ...(await topicTask(this.#services, this.#task, topic, stored[0]?.analyzer)), ...current };
-    const request = this.#requests.get(own.analyzer) ?? compileTask(own);
-    this.#requests.set(own.analyzer, request);
+    const request = this.#requests.getOrInsertComputed(own.analyzer, () => compileTask(own));
     const ranges =
       this.#ranges?.get(topic) ?? rangesAt(this.pit, topic, await this.#readableRanges(topic, request, stored));
     const query = { task: own, stored, address: this.#services.node.facts.kafka, user: this.user };

@@ -74,8 +74,7 @@ export function parseHighlight(
       );
       if (relevant.length === 0) return;
       const label = isKeyword && /(?:\.keyword|\*)$/.test(wanted.field.asked) ? `${name}.keyword` : name;
-      const own = found.get(label) ?? { style, passages: [], length: 0 };
-      found.set(label, own);
+      const own = found.getOrInsertComputed(label, () => ({ style, passages: [], length: 0 }));
       const text = String(leaf);
       const marked = markedIn(leaf, relevant, analyzer);
       const before = own.length;

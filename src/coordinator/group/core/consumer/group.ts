@@ -161,11 +161,7 @@ export class ConsumerGroup {
   #take(memberId: string, current: CurrentAssignmentRecord): void {
     for (const owned of [current.assigned, current.pendingRevocation]) {
       for (const [topicId, partitions] of owned) {
-        let owners = this.#owners.get(topicId);
-        if (owners === undefined) {
-          owners = new Map();
-          this.#owners.set(topicId, owners);
-        }
+        const owners = this.#owners.getOrInsertComputed(topicId, () => new Map());
         for (const partition of partitions.keys()) owners.set(partition, memberId);
       }
     }

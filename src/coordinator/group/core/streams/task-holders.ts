@@ -15,11 +15,7 @@ export class TaskHolders {
     const { memberId, facts } = member;
     for (const [role, key] of heldBy(member)) {
       if (role === 'active') this.#active.set(key, memberId);
-      let held = this.#processes.get(facts.processId);
-      if (held === undefined) {
-        held = new Map();
-        this.#processes.set(facts.processId, held);
-      }
+      const held = this.#processes.getOrInsertComputed(facts.processId, () => new Map());
       held.set(key, memberId);
     }
   }

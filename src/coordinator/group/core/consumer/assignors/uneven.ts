@@ -41,8 +41,7 @@ function keepPrevious(
   for (const { memberId, topicIds, previous } of input.members) {
     for (const [topicId, partitions] of previous) {
       if (!topicIds.has(topicId)) continue;
-      const takenOfTopic = taken.get(topicId) ?? new Set();
-      taken.set(topicId, takenOfTopic);
+      const takenOfTopic = taken.getOrInsertComputed(topicId, () => new Set());
       for (const partition of partitions) {
         if (partition >= input.partitionCount(topicId) || takenOfTopic.has(partition)) continue;
         takenOfTopic.add(partition);
