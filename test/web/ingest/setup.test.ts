@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, suite, test } from 'node:test';
 import { createTopics, describeSettings, existingTopics, ResourceType } from '../../../src/client/index.ts';
 import { searchModule } from '../../../src/web/search/index.ts';
-import { startAnsweredWeb } from '../host/support/web.ts';
+import { startAnsweredWeb, startWeb } from '../host/support/web.ts';
 import { valuesIn } from './support/stored.ts';
 
 const web = await startAnsweredWeb([searchModule]);
@@ -52,8 +52,27 @@ suite('what shippers install', () => {
       '{"user":{"id":12345678901234567890},"card":"***","log":{"text":1.50}}',
       '{"user":[{}],"card":"***"}',
     ]);
-    await web.request('/_ingest/pipeline/scrub', { method: 'DELETE' });
-    assert.deepEqual(await ship('/scrubbed/_bulk?pipeline=scrub', '{}'), ['pipeline with id [scrub] does not exist']);
+  });
+
+  test('a missing pipeline fails the whole request, so that the shipper keeps its lines', async () => {
+    await put('/_ingest/pipeline/gone', { processors: [] });
+    await web.request('/_ingest/pipeline/gone', { method: 'DELETE' });
+    const body = '{"create":{}}\n{}\n{"create":{"pipeline":"gone"}}\n{}\n';
+    const response = await fetch(`${web.url}/waiting/_bulk`, { method: 'POST', body });
+    assert.match(`${response.status} ${await response.text()}`, /^404 .*pipeline with id \[gone\] does not exist/);
+    assert.deepEqual(await valuesIn(web, 'waiting'), []);
+  });
+
+  test('a pipeline is refused while a node would not run it', async () => {
+    const members = ['0.10.0', '0.8.0', '0.9.0'].map((release, nodeId) => ({ nodeId, release }));
+    const answers = { clusterStatus: () => ({ members }) as never, changeSetups: () => null };
+    await using mixed = await startWeb([searchModule], {}, {}, answers);
+    const install = () =>
+      mixed.request('/_ingest/pipeline/x', { method: 'PUT', body: { processors: [{ remove: { field: 'a' } }] } });
+    const { status, body } = await install();
+    assert.match(`${status} ${body.error?.reason}`, /^503 node 1 runs release 0.8.0/);
+    members[1]!.release = '0.9.0';
+    assert.equal((await install()).status, 200);
   });
 
   test("a removal that is added to the pipeline of Filebeat's module is applied, and masking is refused", async () => {

@@ -21,6 +21,7 @@ export class RequestPipelines {
     return [...this.#warnings.values()];
   }
 
+  /** Throws if the pipeline is missing: shippers drop refused items, but repeat a refused request. */
   async run(name: string, document: Buffer): Promise<Buffer | SearchError> {
     const { services, reserveMemory } = this.#reply.request;
     this.#setups ??= await services.host.shared.get(sharedSetups).current();
@@ -29,7 +30,11 @@ export class RequestPipelines {
       if (!this.#warnings.has(name) && this.#warnings.size < WARNINGS_MAX)
         this.#warnings.set(name, warnOfUnparsedLines(this.#reply, name));
     } else if (pipeline === undefined)
-      return new SearchError(`pipeline with id [${name}] does not exist`, 'illegal_argument_exception');
+      throw new SearchError(
+        `pipeline with id [${name}] does not exist: install it`,
+        'resource_not_found_exception',
+        404,
+      );
     const result = runPipeline(pipeline?.content.steps ?? [], document);
     if (typeof result === 'string')
       return new SearchError(`the pipeline [${name}] fails: ${result}`, 'illegal_argument_exception');

@@ -1,3 +1,4 @@
+import { HttpError } from '../../../../base/index.ts';
 import { changeSettings, ResourceType } from '../../../../client/index.ts';
 import type { WebServices } from '../../../api/index.ts';
 import { joinMappings, type Mapping, type Setup, type Setups, sharedSetups } from '../../../ingest/index.ts';
@@ -17,6 +18,7 @@ export async function install(services: WebServices, setup: Setup, mustBeNew: bo
     return;
   if (old !== undefined && old.owner !== owner) throw notOwn(setup);
   if (old !== undefined && mustBeNew) throw refusal(`the ${setup.kind} [${setup.name}] already exists`);
+  if ('steps' in setup.content && setup.content.steps.length > 0) await demandPipelinesOnAllNodes(services);
   const after = before.with(setup);
   const templates = after.templates.filter((template) => template === setup || uses(after, template, setup));
   for (const { content, owner: user } of templates) {
@@ -52,6 +54,17 @@ export async function install(services: WebServices, setup: Setup, mustBeNew: bo
     await changeSettings(services.kafka, resource, [['retention.ms', String(retentionMs)]], []);
   }
   await store.put(setup);
+}
+
+/** Releases before 0.9 ignore pipelines, and would store the fields that one removes. */
+async function demandPipelinesOnAllNodes({ host }: WebServices): Promise<void> {
+  const { members } = await host.ownNode.ask('clusterStatus', null);
+  const old = members.find(({ release }) => /^0\.[0-8]\./.test(release));
+  if (old !== undefined)
+    throw new HttpError(
+      503,
+      `node ${old.nodeId} runs release ${old.release}, which ignores pipelines: upgrade it first`,
+    );
 }
 
 export async function uninstall(services: WebServices, { kind, name }: Named): Promise<void> {
