@@ -2,6 +2,8 @@ import type { TopicTimes, WebHost } from '../api/index.ts';
 
 /** Room for the way to the broker. */
 const DELAY_MS = 60_000;
+/** Of the retention. The rest is the least time for which an acknowledged line can be read. */
+const EXPIRED_SHARE_MAX = 0.75;
 /** Retention keeps a segment, and all after it, until its newest timestamp has expired. */
 const AHEAD_MS_MAX = 3_600_000;
 /** 1973. A smaller number is a time in seconds, or stands for none. */
@@ -14,8 +16,8 @@ export class RecordTimes {
   readonly #toMs: number;
 
   private constructor({ retentionMs = -1, beforeMsMax = 0, afterMsMax = 0 }: Partial<TopicTimes> = {}) {
-    const ageMsMax = retentionMs < 0 ? beforeMsMax : Math.min(retentionMs, beforeMsMax);
-    this.#fromMs = Math.max(FIRST_MS, this.arrivalMs - ageMsMax + DELAY_MS);
+    const ageMsMax = Math.min(beforeMsMax - DELAY_MS, retentionMs < 0 ? Infinity : retentionMs * EXPIRED_SHARE_MAX);
+    this.#fromMs = Math.max(FIRST_MS, this.arrivalMs - ageMsMax);
     this.#toMs = this.arrivalMs + Math.min(afterMsMax, AHEAD_MS_MAX);
   }
 
@@ -23,7 +25,7 @@ export class RecordTimes {
     return new RecordTimes((await ownNode.ask('topicTimes', [topic]))[0]);
   }
 
-  /** The line's own time, or that of its arrival if the topic would refuse the record, or delete it at once or too late. */
+  /** The line's own time, or that of its arrival if the topic would refuse the record, or delete it too soon or too late. */
   timestampOf(ownMs: number | undefined): number {
     return ownMs !== undefined && ownMs >= this.#fromMs && ownMs <= this.#toMs ? Math.floor(ownMs) : this.arrivalMs;
   }

@@ -153,13 +153,13 @@ suite('_bulk', () => {
     }
   });
 
-  test("gives a record its document's time, unless the topic would delete it at once or too late", async () => {
+  test("gives a record its document's time, unless the topic would delete it too soon or too late", async () => {
     await create('times', [['message.timestamp.after.max.ms', '9223372036854775807']]);
     await create('seconds', [['time.fields', '@timestamp:s']]);
     const [startMs, dayMs] = [Date.now(), 86_400_000];
-    const ownMs = startMs - dayMs;
+    const ownMs = startMs - 5 * dayMs;
     const kept = [new Date(ownMs).toISOString(), ownMs, `${ownMs}.123456`];
-    const replaced = [startMs - 8 * dayMs, startMs + dayMs, ownMs / 1_000, 'noon', null];
+    const replaced = [startMs - 8 * dayMs, startMs - 7 * dayMs + 120_000, startMs + dayMs, ownMs / 1_000, 'noon', null];
     await bulk('/times/_bulk', lines(...[...kept, ...replaced].flatMap((time) => [INDEX, { '@timestamp': time }])));
     await bulk('/seconds/_bulk', lines(INDEX, { '@timestamp': ownMs / 1_000 }));
     const stored = [...(await storedIn(web, 'seconds')), ...(await storedIn(web, 'times'))];
