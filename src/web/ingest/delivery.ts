@@ -13,6 +13,7 @@ import { ErrorCode, type RecordInput } from '../../protocol/index.ts';
 import { disconnectSignal, type WebServices } from '../api/index.ts';
 import { RecordTimes } from './record-times.ts';
 import { sharedSetups } from './setup/setup-store.ts';
+import { templatesOf } from './setup/topic-templates.ts';
 
 /** Of a request with records, after decompression. Logstash sends 20 MB, and OTLP recommends this limit. */
 export const BODY_BYTES_MAX = 64 * 1024 * 1024;
@@ -111,7 +112,11 @@ export async function openTopic(services: WebServices, name: string): Promise<nu
 /** A new topic as the templates want it. Their count of replicas can only raise the default, which protects the records. */
 export async function plannedTopic({ host, kafka, config }: WebServices, name: string) {
   const setups = await host.shared.get(sharedSetups).current();
-  const { partitions = -1, replicas = 0, retentionMs } = setups.planOf(setups.templatesOf(name));
+  const {
+    partitions = -1,
+    replicas = 0,
+    retentionMs,
+  } = setups.planOf(await templatesOf(host, setups, name, 'settings'));
   const wantsMore = replicas + 1 > config.number('default.replication.factor');
   const replicationFactor = wantsMore ? Math.min(replicas + 1, (await kafka.metadata([])).brokers.length) : -1;
   const settings: (readonly [string, string])[] =

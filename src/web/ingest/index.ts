@@ -3,6 +3,7 @@ export { otlpModule } from './otlp/routes.ts';
 export { runPipeline } from './setup/pipeline.ts';
 export { sharedSetups } from './setup/setup-store.ts';
 export { joinMappings, type Setups } from './setup/setups.ts';
+export { templatesOf } from './setup/topic-templates.ts';
 export type {
   FieldKind,
   FieldRule,

@@ -10,6 +10,12 @@ const WAYS: Record<string, (topic: string) => [path: string, body: string, heade
   csv: (topic) => [`/_api/topics/${topic}/records`, 'n\n1\n', { 'content-type': 'text/csv' }],
 };
 
+const DAY_MS = 86_400_000;
+const template = (pattern: string, inner = {}) => ({ index_patterns: [pattern], template: inner });
+const policy = (age: string) => ({ policy: { phases: { delete: { min_age: age, actions: { delete: {} } } } } });
+const named = (name: string) => ({ settings: { 'lifecycle.name': name } });
+const aged = (age: string) => ({ lifecycle: { data_retention: age } });
+
 suite('logs and files obey the rules of producers', () => {
   let chronik: Chronik;
   before(async () => {
@@ -57,16 +63,71 @@ suite('logs and files obey the rules of producers', () => {
   const countIn = async (topic: string): Promise<number> =>
     (await administer(`/_api/topics/${topic}/records`)).records.length;
 
+  const status = async (user: string, path: string, body: object) =>
+    (await ask(user, path, JSON.stringify(body))).status;
+
+  async function install(user: string, setups: Record<string, object>): Promise<void> {
+    for (const [path, body] of Object.entries(setups)) assert.equal(await status(user, path, body), 200, path);
+  }
+
+  /** Lets the administrator's shipper create the topic. */
+  async function retentionOfNew(topic: string): Promise<number> {
+    assert.equal((await ask('admin', `/${topic}/_bulk`, '{"index":{}}\n{"text":"two words"}\n')).status, 200);
+    const sql = `select value from chronik.settings where name = '${topic}' and setting = 'retention.ms'`;
+    return Number((await administer('/_sql', { query: sql })).rows[0].value);
+  }
+
+  test('a user who may not create a topic sets no retention for it, whichever part comes last', async () => {
+    await install('writer', {
+      '/_component_template/part': { template: named('first') },
+      '/_index_template/composed': { ...template('app-composed', named('second')), composed_of: ['part'] },
+      '/_ilm/policy/first': policy('1ms'),
+      '/_index_template/early': template('app-early', named('late')),
+      '/_ilm/policy/all': { policy: { phases: {} } },
+      '/_index_template/endless': template('app-endless', named('all')),
+    });
+    await install('admin', { '/_ilm/policy/late': policy('1h') });
+    await install('creator', { '/_index_template/made': template('app-made', named('late')) });
+    const retentions = await Promise.all(['app-composed', 'app-early', 'app-endless', 'app-made'].map(retentionOfNew));
+    assert.deepEqual(retentions, [7 * DAY_MS, 7 * DAY_MS, 7 * DAY_MS, 3_600_000]);
+  });
+
+  test("an administrator's retention holds against templates of any priority", async () => {
+    await install('admin', { '/_index_template/year': template('app-year-*', aged('365d')) });
+    await install('writer', { '/_index_template/plain': { ...template('app-year-a'), priority: 9 } });
+    await install('creator', { '/_index_template/day': { ...template('app-year-b', aged('1d')), priority: 9 } });
+    for (const topic of ['app-year-a', 'app-year-b']) assert.equal(await retentionOfNew(topic), 365 * DAY_MS);
+  });
+
+  test('a template does not apply to the topics that are denied to its owner', async () => {
+    const topics = { resourceType: 'Topic', resourceName: 'app-logs-audit', patternType: 'Prefixed' };
+    await administer('/_api/access/acls', { principal: 'creator', operation: 'Write', permission: 'Deny', ...topics });
+    const inner = { ...aged('1d'), mappings: { properties: { text: { type: 'keyword' } } } };
+    await install('creator', { '/_index_template/logs': { ...template('app-logs-*', inner), priority: 1 } });
+    const effects = async (topic: string) => [
+      await retentionOfNew(topic),
+      (await administer(`/${topic}/_count?q=text:words`)).count,
+    ];
+    assert.deepEqual(await effects('app-logs-shop'), [DAY_MS, 0]);
+    assert.deepEqual(await effects('app-logs-audit'), [7 * DAY_MS, 1]);
+  });
+
+  test("one user's mappings leave room for those of others", async () => {
+    const fields = Array.from({ length: 950 }, (_, at) => [`${at}`.padEnd(1_000, 'x'), { type: 'keyword' }]);
+    const mapping = { properties: Object.fromEntries(fields) };
+    for (let at = 0; at < 17; at++) await administer('/_api/topics', { name: `app-wide-${at}` });
+    const refused = await ask('writer', '/app-wide-*/_mapping', JSON.stringify(mapping));
+    assert.match(`${refused.status} ${refused.text}`, /^400 .*the limit is/);
+    assert.equal(await status('creator', '/app-old/_mapping', mapping), 200);
+  });
+
   test("a template needs rights on its topics, and nobody replaces another's pipeline", async () => {
-    const status = async (user: string, path: string, body: object) =>
-      (await ask(user, path, JSON.stringify(body))).status;
-    const template = (pattern: string, inner = {}) => ({ index_patterns: [pattern], template: inner });
     assert.equal(await status('writer', '/_index_template/own', template('app-*')), 200);
     assert.equal(await status('writer', '/_index_template/all', template('*')), 403);
     assert.equal(await status('admin', '/_index_template/hidden', template('other')), 200);
     assert.equal((await ask('writer', '/_index_template/hidden')).status, 404);
     assert.equal((await ask('writer', '/_index_template/own')).status, 200);
-    const [brief, long] = ['1d', '30d'].map((age) => ({ lifecycle: { data_retention: age } }));
+    const [brief, long] = ['1d', '30d'].map(aged);
     assert.equal(await status('writer', '/_index_template/brief', template('app-new', brief)), 403);
     assert.equal(await status('creator', '/_index_template/long', template('app-old', long)), 403);
     const [scrub, empty] = [{ processors: [{ remove: { field: 'a' } }] }, { processors: [] }];

@@ -129,4 +129,24 @@ suite('what shippers install', () => {
     await assertRefused('/_ilm/policy/later', policy('1d'), /chronik topic alter old --config retention.ms=86400000/);
     assert.equal(await retentionOf('old'), 30 * DAY_MS);
   });
+
+  test('a policy that loses its delete phase stops deleting, and one that never had it changes no topic', async () => {
+    await createTopics(web.services.kafka, [{ name: 'kept', partitions: 1, replicationFactor: 1, settings: [] }]);
+    await put('/_index_template/kept', template('kept', { settings: { 'lifecycle.name': 'kept' } }));
+    const retentions = [];
+    for (const body of [{ policy: { phases: {} } }, policy('30d'), { policy: { phases: {} } }]) {
+      await put('/_ilm/policy/kept', body);
+      retentions.push(await retentionOf('kept'));
+    }
+    assert.deepEqual(retentions, [7 * DAY_MS, 30 * DAY_MS, -1]);
+  });
+
+  test("a template's policy replaces that of its component, also while it is missing", async () => {
+    await put('/_ilm/policy/replaced', policy('1ms'));
+    await put('/_component_template/brief', { template: { settings: { 'lifecycle.name': 'replaced' } } });
+    const settings = { 'lifecycle.name': 'missing' };
+    await put('/_index_template/both', { ...template('both', { settings }), composed_of: ['brief'] });
+    await ship('/both/_bulk', '{}');
+    assert.equal(await retentionOf('both'), 7 * DAY_MS);
+  });
 });

@@ -35,17 +35,16 @@ export class SetupStore {
   async put(setup: Setup): Promise<void> {
     const json = JSON.stringify(setup);
     if (json.length > LENGTH_MAX) throw new HttpError(400, `a ${setup.kind} may have ${LENGTH_MAX} characters`);
-    // Mappings belong to topics, and have a limit of their own.
-    const payer = ({ kind, owner }: Setup) => (kind === 'mapping' ? undefined : owner);
+    // Mappings belong to topics, so they count for their authors, with a limit of their own.
+    const payer = ({ kind, owner, author }: Setup) =>
+      kind === 'mapping' ? `mappings/${author?.name ?? ''}` : `setups/${owner ?? ''}`;
     const own = (await this.current()).with(setup).all.filter((each) => payer(each) === payer(setup));
     if (own.length > OWNER_COUNT_MAX || JSON.stringify(own).length > OWNER_LENGTH_MAX)
       throw new HttpError(
         400,
-        `the limit is ${OWNER_COUNT_MAX} mappings, or templates, pipelines and policies of one user, with ${OWNER_LENGTH_MAX} characters: delete old ones`,
+        `the limit is ${OWNER_COUNT_MAX} mappings of one user, and as many templates, pipelines and policies, with ${OWNER_LENGTH_MAX} characters: delete old ones`,
       );
-    const text = deflateSync(json).toString('base64');
-    // Shippers install the same at each connection.
-    if (!this.#parsed.has(text)) await this.#node.ask('changeSetups', [[keyOf(setup), text]]);
+    await this.#node.ask('changeSetups', [[keyOf(setup), deflateSync(json).toString('base64')]]);
   }
 
   async delete(setups: readonly Setup[]): Promise<void> {

@@ -1,7 +1,7 @@
 import { namePattern } from '../../../base/index.ts';
-import type { Mapping, Setup, SetupKind, Template, TopicPlan } from './types.ts';
+import type { Mapping, Setup, SetupKind, TopicPlan } from './types.ts';
 
-type TemplateSetup = Setup<'index_template' | 'template'>;
+export type TemplateSetup = Setup<'index_template' | 'template'>;
 
 /** The templates, pipelines and policies of the cluster at one moment. */
 export class Setups {
@@ -29,28 +29,25 @@ export class Setups {
     return new Setups([...this.all.filter((each) => keyOf(each) !== keyOf(setup)), setup]);
   }
 
-  /** As in Elasticsearch, the index template with the highest priority applies, or else all legacy templates do. */
-  templatesOf(topic: string): readonly TemplateSetup[] {
-    const matching = this.templates.filter(({ content }) => content.patterns.some((each) => namePattern(each)(topic)));
-    const best = matching.findLast(({ kind }) => kind === 'index_template');
-    return best === undefined ? matching : [best];
+  matching(topic: string): readonly TemplateSetup[] {
+    return this.templates.filter(({ content }) => content.patterns.some((each) => namePattern(each)(topic)));
   }
 
   /** Later parts override earlier ones. */
   planOf(templates: readonly TemplateSetup[]): TopicPlan {
-    const parts = templates.flatMap(({ content, owner }) =>
-      [
-        ...content.components.flatMap((name) => this.find('component_template', name, owner)?.content ?? []),
-        content,
-      ].map((part) => this.#withRetention(part, owner)),
+    return joinPlans(
+      templates.map(({ content, owner }) => {
+        const components = content.components.flatMap((name) => this.find('component_template', name, owner) ?? []);
+        const plan = joinPlans([...components.map((each) => each.content), content]);
+        const policy = plan.policy === undefined ? undefined : this.find('policy', plan.policy, owner);
+        return policy === undefined ? plan : { ...plan, retentionMs: policy.content.retentionMs };
+      }),
     );
-    return Object.assign({}, ...parts, { mapping: joinMappings(parts.map(({ mapping }) => mapping)) });
   }
+}
 
-  #withRetention(part: Template, owner: string | null): Template {
-    const policy = part.policy === undefined ? undefined : this.find('policy', part.policy, owner);
-    return policy === undefined ? part : { ...part, retentionMs: policy.content.retentionMs };
-  }
+function joinPlans(plans: readonly TopicPlan[]): TopicPlan {
+  return Object.assign({}, ...plans, { mapping: joinMappings(plans.map(({ mapping }) => mapping)) });
 }
 
 /** Later mappings override earlier ones. */

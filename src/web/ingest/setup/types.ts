@@ -1,3 +1,5 @@
+import type { RemoteUser } from '../../api/index.ts';
+
 /** How search compares a field. `text` keeps a rule from making it a keyword; `seconds` is a date in that unit. */
 export type FieldKind = 'keyword' | 'text' | 'date' | 'seconds';
 
@@ -61,5 +63,7 @@ export interface Setup<Kind extends SetupKind = SetupKind> {
   readonly name: string;
   /** Null for that of an administrator, which all users see. Others see only their own, so that none can replace another's. */
   readonly owner: string | null;
+  /** The user whose rights limit a template, or who last added to a mapping. Absent for an administrator's template. */
+  readonly author?: RemoteUser | undefined;
   readonly content: SetupContents[Kind];
 }

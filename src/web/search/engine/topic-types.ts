@@ -1,6 +1,6 @@
 import type { AnalyzerName } from '../../../config/index.ts';
 import type { WebHost } from '../../api/index.ts';
-import { joinMappings, type Setups, sharedSetups } from '../../ingest/index.ts';
+import { joinMappings, type Setups, sharedSetups, templatesOf } from '../../ingest/index.ts';
 import { declarations, type FieldTypes } from '../document/field-types.ts';
 
 type Declared = Pick<FieldTypes, 'declared' | 'rules'>;
@@ -16,7 +16,7 @@ export async function topicTypes(host: WebHost, topic: string, analyzer: Analyze
   ]);
   const hasMappings = setups.all.some(({ kind }) => kind === 'mapping');
   const [{ topicId = '' } = {}] = hasMappings ? await host.ownNode.ask('topicTimes', [topic]) : [];
-  const [templates, own] = [setups.templatesOf(topic), setups.find('mapping', topicId, null)];
+  const [templates, own] = [await templatesOf(host, setups, topic, 'mapping'), setups.find('mapping', topicId, null)];
   const key = String([...templates.map((each) => setups.templates.indexOf(each)), own?.name]);
   const declared = known
     .getOrInsertComputed(setups, () => new Map())

@@ -1,7 +1,14 @@
 import { HttpError } from '../../../../base/index.ts';
 import { changeSettings, ResourceType } from '../../../../client/index.ts';
 import type { WebServices } from '../../../api/index.ts';
-import { joinMappings, type Mapping, type Setup, type Setups, sharedSetups } from '../../../ingest/index.ts';
+import {
+  joinMappings,
+  type Mapping,
+  type Setup,
+  type Setups,
+  sharedSetups,
+  templatesOf,
+} from '../../../ingest/index.ts';
 import { SearchError } from '../../request/search-error.ts';
 import { isOfModule } from './pipelines.ts';
 
@@ -12,6 +19,7 @@ export async function install(services: WebServices, setup: Setup, mustBeNew: bo
   const store = services.host.shared.get(sharedSetups);
   const [before, { owner }] = [await store.current(), setup];
   const old = before.find(setup.kind, setup.name, owner);
+  // Shippers install the same at each connection.
   if (JSON.stringify(old?.content) === JSON.stringify(setup.content)) return;
   // Filebeat has hundreds of pipelines for each release, of which nothing is applied.
   if (old === undefined && 'steps' in setup.content && setup.content.steps.length === 0 && isOfModule(setup.name))
@@ -32,12 +40,16 @@ export async function install(services: WebServices, setup: Setup, mustBeNew: bo
     const deletes = templates.some((template) => (after.planOf([template]).retentionMs ?? -1) >= 0);
     if (deletes) await demand(services, ['Create', 'AlterConfigs'], patterns, []);
   }
-  const longer = topics.flatMap(({ topic, retentionMs: keptMs }) => {
-    const own = after.templatesOf(topic);
-    const { retentionMs = -1 } = own.some((each) => templates.includes(each)) ? after.planOf(own) : {};
-    // A policy that deletes nothing names no age, so an existing topic keeps the one that it was given.
-    if (retentionMs < 0 || retentionMs === keptMs) return [];
-    if (keptMs >= 0 && retentionMs > keptMs) return [{ topic, retentionMs }];
+  // A new policy that deletes nothing names no age, so an existing topic keeps the one that it was given.
+  const stopsDeleting = (template: Setups['templates'][number]): boolean =>
+    setup.kind === 'policy' && (before.planOf([template]).retentionMs ?? -1) >= 0;
+  const own = await Promise.all(topics.map(({ topic }) => templatesOf(services.host, after, topic, 'settings')));
+  const longer = topics.flatMap(({ topic, retentionMs: keptMs }, at) => {
+    const deciding = own[at]!.findLast((each) => after.planOf([each]).retentionMs !== undefined);
+    if (deciding === undefined || !templates.includes(deciding)) return [];
+    const retentionMs = after.planOf([deciding]).retentionMs!;
+    if (retentionMs === keptMs || (retentionMs < 0 && !stopsDeleting(deciding))) return [];
+    if (retentionMs < 0 || (keptMs >= 0 && retentionMs > keptMs)) return [{ topic, retentionMs }];
     throw refusal(
       `the topic ${topic} keeps records longer than this ${setup.kind} would. To delete them, first run: chronik topic alter ${topic} --config retention.ms=${retentionMs}`,
     );
@@ -82,18 +94,20 @@ export async function uninstall(services: WebServices, { kind, name }: Named): P
 }
 
 /** Adds to the mapping of a topic. The caller checks the user's rights. */
-export async function addMapping({ host }: WebServices, topicId: string, mapping: Mapping): Promise<void> {
+export async function addMapping({ host, user }: WebServices, topicId: string, mapping: Mapping): Promise<void> {
   if (mapping.fields.length + mapping.rules.length === 0) return;
   const store = host.shared.get(sharedSetups);
   const setups = await store.current();
   const old = setups.find('mapping', topicId, null)?.content;
   const { fields, rules } = joinMappings([old ?? mapping, mapping]);
   const different = [...new Map(rules.map((rule) => [JSON.stringify(rule), rule])).values()];
+  const content = { fields, rules: different };
+  if (JSON.stringify(content) === JSON.stringify(old)) return;
   const existing = new Set((await host.ownNode.ask('topicTimes', ['*'])).map((topic) => topic.topicId));
   await store.delete(
     setups.all.filter(({ kind, name }) => kind === 'mapping' && name !== topicId && !existing.has(name)),
   );
-  await store.put({ kind: 'mapping', name: topicId, owner: null, content: { fields, rules: different } });
+  await store.put({ kind: 'mapping', name: topicId, owner: null, author: user, content });
 }
 
 function uses(setups: Setups, template: Setups['templates'][number], setup: Setup): boolean {

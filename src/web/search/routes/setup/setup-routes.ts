@@ -130,7 +130,12 @@ function storedRoutes<Kind extends SetupKind>(app: FastifyInstance, { kind, url,
       const options = new Options(query, kind);
       if (name.length > NAME_LENGTH_MAX || /[*,]/.test(name))
         throw options.wrong('name', `up to ${NAME_LENGTH_MAX} characters, without * and comma,`);
-      await install(services, { kind, name, owner, content: read(body, name) }, options.boolean('create') === true);
+      const author = owner === null ? undefined : services.user;
+      await install(
+        services,
+        { kind, name, owner, author, content: read(body, name) },
+        options.boolean('create') === true,
+      );
       const isUnparsed = kind === 'pipeline' && isOfModule(name);
       return { acknowledged: true, ...(isUnparsed && { warnings: [warnOfUnparsedLines(reply, name)] }) };
     },
