@@ -14,7 +14,7 @@ let port: TestPort;
 let database: PGlite;
 let chronik: Ask;
 const postgres: Ask = async (sql) => {
-  const parsers = new Proxy({}, { get: () => String, ownKeys: () => [] });
+  const parsers = Object.fromEntries(Object.keys(database.parsers).map((oid) => [oid, String]));
   const { fields, rows } = await database.query<string[]>(sql, [], { rowMode: 'array', parsers });
   return { columns: fields.map(({ name, dataTypeID }) => ({ name, oid: dataTypeID })), rows };
 };

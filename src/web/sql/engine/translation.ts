@@ -26,7 +26,7 @@ export async function translate(duck: DuckThread, input: TranslationInput): Prom
   const scope = new Scope(async (probe) => {
     declared ??= input.declare();
     await declared;
-    return (await duck.ask(`describe ${probe}`)).map(([, type]) => type!);
+    return (await duck.ask(`describe ${probe}`)).map(([name, type]) => [name!, type!]);
   });
   if (query.postgres !== undefined) {
     const dialect = new PostgresDialect(duck, query.sql, query.postgres, input.numericScale);

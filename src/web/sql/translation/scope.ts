@@ -1,7 +1,11 @@
+import { DuckError } from '../engine/duck-thread.ts';
+import { identifier } from '../engine/typed-values.ts';
 import type { Value } from './value.ts';
 
-/** Returns the types of a query's columns. Throws DuckError. */
-export type Describe = (query: string) => Promise<readonly string[]>;
+type Columns = readonly (readonly [name: string, type: string])[];
+
+/** Returns the names and types of a query's columns. Throws DuckError. */
+export type Describe = (query: string) => Promise<Columns>;
 
 /** What names mean at one place of a query. The engine resolves them, in a query that has only the tables around it. */
 export class Scope {
@@ -38,8 +42,26 @@ export class Scope {
     const missing = [...new Set(expressions)].filter((each) => !this.#types.has(each));
     if (missing.length === 0) return;
     const items = missing.map((each, at) => `${each} as chronik_${at}`).join(', ');
-    const types = await this.#describe(`select ${items}${this.#from === '' ? '' : ` from ${this.#from}`}`);
-    for (const [at, each] of missing.entries()) this.#types.set(each, types[at]!);
+    const types = await this.#select(items);
+    for (const [at, each] of missing.entries()) this.#types.set(each, types[at]![1]);
+  }
+
+  /** The columns of a table; undefined if the name is that of a column, or of no table. */
+  async fieldsOfTable(name: string): Promise<Columns | undefined> {
+    const hasName = (columns: Columns): boolean =>
+      columns.some(([each]) => identifier(each).toLowerCase() === name.toLowerCase());
+    try {
+      if (!(await this.typeOf(name)).startsWith('STRUCT') || (this.#from !== '' && hasName(await this.#select('*'))))
+        return undefined;
+      return await this.#select(`unnest(${name})`);
+    } catch (error) {
+      if (error instanceof DuckError) return undefined;
+      throw error;
+    }
+  }
+
+  #select(items: string): Promise<Columns> {
+    return this.#describe(`select ${items}${this.#from === '' ? '' : ` from ${this.#from}`}`);
   }
 
   async typeOf(expression: string): Promise<string> {

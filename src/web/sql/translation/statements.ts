@@ -1,5 +1,6 @@
 import { DuckError } from '../engine/duck-thread.ts';
 import { constantOf, type SyntaxNode, visit } from '../engine/nodes.ts';
+import { stateError } from '../sql-error.ts';
 import { columnSql, Expressions } from './expressions.ts';
 import type { Scope } from './scope.ts';
 import { UNKNOWN, type Value } from './value.ts';
@@ -29,6 +30,16 @@ export abstract class Statements extends Expressions {
     return undefined;
   }
 
+  /** A name in the form in which the dialect compares it. */
+  protected written(name: string): string {
+    return name.toLowerCase();
+  }
+
+  /** A column of the first part of a recursive query, in a type that also holds the later values. */
+  protected recurring(value: Value): Value {
+    return value;
+  }
+
   /** The operand of LIMIT or OFFSET. */
   protected count(value: Value): Value {
     return value;
@@ -49,9 +60,17 @@ export abstract class Statements extends Expressions {
   /** The query of a WITH. The recursive part sees the columns of the first part. */
   async #common(node: SyntaxNode, scope: Scope, entry: (query: SyntaxNode) => SyntaxNode): Promise<SyntaxNode> {
     if (node.type !== 'RECURSIVE_CTE_NODE') return (await this.query(node, scope, 'table')).finish();
-    const left = (await this.query(node['left'] as SyntaxNode, scope, 'table')).finish();
+    const first = await this.query(node['left'] as SyntaxNode, scope, 'table');
+    const left = first.finish((value) => this.recurring(value));
     const inner = scope.with(await this.printer.withClause([entry(left)]));
-    return { ...node, left, right: (await this.query(node['right'] as SyntaxNode, inner, 'table')).finish() };
+    const later = await this.query(node['right'] as SyntaxNode, inner, 'table');
+    if (first.columns === undefined && later.columns?.some((value) => this.recurring(value) !== value))
+      throw stateError(
+        '0A000',
+        'a recursive query with numerics that begins with VALUES or * is not supported',
+        'begin with SELECT and a list',
+      );
+    return { ...node, left, right: later.finish() };
   }
 
   async #setOperation(node: SyntaxNode, scope: Scope): Promise<Query> {
@@ -95,11 +114,18 @@ export abstract class Statements extends Expressions {
       const sql = place === 'result' ? this.shown(value) : undefined;
       return sql !== undefined && isOnlySortedBy(node, items[at]!) ? sql : undefined;
     });
+    const names = items.map((item, at) => this.written(aliases[at] || (lastName(item) ?? '')));
+    if (place === 'table' && new Set(names).size > new Set(names.map((name) => name.toLowerCase())).size)
+      throw stateError('0A000', 'an inner query with columns that differ only in case is not supported', 'rename one');
     const modifiers = await this.#modifiers(node, scope, async (key) => {
-      const name = bareName(key);
-      const named = items.findIndex((item, at) => (aliases[at] || lastName(item))?.toLowerCase() === name);
-      const at = name === undefined ? itemAt(key) : named;
-      if (at < 0 || at >= items.length) return this.value(key, scope);
+      const name = bareName(key) && this.written(lastName(key)!);
+      const at = name === undefined ? itemAt(key) : names.indexOf(name);
+      if (at < 0 || at >= items.length) {
+        const value = await this.value(key, scope);
+        // The engine would take a bare name for an alias that differs only in case.
+        const isHidden = aliases.some((alias) => alias.toLowerCase() === name?.toLowerCase());
+        return isHidden ? { ...value, sql: `coalesce(${value.sql})` } : value;
+      }
       const isByValue = shown[at] !== undefined || (name !== undefined && aliases[at] === '');
       return isByValue ? values[at]! : { ...values[at]!, sql: await this.printer.expression(key) };
     });

@@ -21,6 +21,8 @@ export interface Forms {
   /** The items of an array, or the fields of a row, that the query lists. */
   readonly items?: readonly Value[];
   readonly fields?: readonly Value[];
+  /** The names of these fields, if the row is that of a table. */
+  readonly names?: readonly string[];
   /** The list whose items a function returns as rows. */
   readonly rows?: string;
 }

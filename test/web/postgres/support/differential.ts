@@ -310,7 +310,7 @@ export async function missingSignatures(postgres: Ask, chronik: Ask): Promise<st
 export async function compareStatements(postgres: Ask, chronik: Ask): Promise<string[]> {
   const differences: string[] = [];
   for (const sql of [...STATEMENTS, ...REFUSED_STATEMENTS]) {
-    const expected = await postgres(sql);
+    const expected = REFUSED_STATEMENTS.includes(sql) ? { columns: [], rows: [] } : await postgres(sql);
     const found = await chronik(sql).catch((error: Error) => error);
     const difference = found instanceof Error ? `fails: ${found.message}` : differenceOf(expected, found);
     if (!REFUSED_STATEMENTS.includes(sql) && difference !== undefined) differences.push(`${sql} ${difference}`);

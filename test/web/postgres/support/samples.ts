@@ -167,7 +167,7 @@ export const SPECIAL_TEXTS: readonly (readonly [names: RegExp, ...texts: (readon
   [/^!?~~/, undefined, ['a%', '%b%', '_', 'A\\_b\\%', '%\\\\%', 'kÖ%', '%\n%', '____ _']],
   [/^regexp_replace$/, undefined, PATTERNS, ['', 'X', '<\\1>', '\\&\\&', '\\\\', '$1'], FLAGS],
   [/^(!?~|regexp_|substring)/, undefined, PATTERNS, FLAGS],
-  [/^(date_part|extract|date_trunc)$/, UNITS],
+  [/^(date_part|extract|date_trunc)$/, UNITS, undefined, ['Asia/Kolkata', 'America/New_York', 'UTC+2']],
   [/^timezone$/, ['UTC', 'BST', 'UTC+2', '-05:30', 'Europe/Berlin', 'america/new_york', 'CET', 'Etc/GMT+3', 'PST']],
   [/^to_char$/, undefined, TIME_FORMATS],
   [

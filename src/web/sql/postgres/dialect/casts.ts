@@ -158,6 +158,9 @@ export class Casts {
       const array = this.array(items, to.slice(0, -2));
       return text === null ? { sql: `NULL::${array.own}`, own: array.own, literal: null } : array;
     }
+    const days = ['yesterday', 'today', 'tomorrow'].indexOf(text?.trim().toLowerCase() ?? '');
+    if (/^(date|timestamp)/.test(to) && (days >= 0 || text?.trim().toLowerCase() === 'now'))
+      return { sql: `${days < 0 ? 'now()' : `(now()::DATE + ${days - 1})`}::${ownOf(to)}`, own: ownOf(to) };
     const read = text === null ? null : engineText(to, text);
     return { sql: `${textValue(read).sql}::${ownOf(to)}`, own: ownOf(to), literal: read };
   }

@@ -76,10 +76,15 @@ export function comparedWithAny(operator: string, value: Value, given: Value, ca
   if (items !== undefined && operator === '=') return among(value, items, casts);
   const item = { sql: 'chronik_item', own: array.own.replace(/\[\d*\]$/, '') };
   const [a, b] = comparable([value, item], casts, false);
-  // A null among the results, which the engine's aggregate skips, makes `false` unknown.
-  const results = `list_transform(pair.b, lambda chronik_item: pair.a ${operator} ${b})`;
+  return anyItem(a!, array.sql, `pair.a ${operator} ${b}`);
+}
+
+/** Whether a test holds for an item of an array. In it, `pair.a` is the value and `chronik_item` the item. */
+export function anyItem(value: string, array: string, test: string): string {
+  const results = `list_transform(pair.b, lambda chronik_item: ${test})`;
+  // A null among the results makes `false` unknown.
   const outcome = 'case when list_contains(found, true) then true when list_count(found) = len(found) then false end';
-  const found = `list_transform([struct_pack(a := ${a}, b := ${array.sql})], lambda pair: ${results})`;
+  const found = `list_transform([struct_pack(a := ${value}, b := ${array})], lambda pair: ${results})`;
   return `list_transform(${found}, lambda found: ${outcome})[1]`;
 }
 

@@ -1,6 +1,7 @@
 import type { DuckThread } from '../../engine/duck-thread.ts';
 import { childrenOf, functionName, literalOf, type SyntaxNode } from '../../engine/nodes.ts';
 import { isFilled } from '../../engine/syntax.ts';
+import { identifier } from '../../engine/typed-values.ts';
 import type { PostgresRequest } from '../../messages.ts';
 import { SqlError } from '../../sql-error.ts';
 import { TAKES_LAMBDA } from '../../translation/expressions.ts';
@@ -13,8 +14,10 @@ import { EXACT_NUMERIC } from '../types.ts';
 import { applied, ROW_FUNCTIONS, rowFor } from './calls.ts';
 import { Casts, commonType } from './casts.ts';
 import { columnName } from './column-names.ts';
-import { among, COMPARISONS, comparable, compared, comparedWithAny, nullIfEqual } from './comparisons.ts';
+import { among, anyItem, COMPARISONS, comparable, compared, comparedWithAny, nullIfEqual } from './comparisons.ts';
+import { keywordValue, madeInterval, typeTitle } from './keywords.ts';
 import { Numerics } from './numerics.ts';
+import { QUANTIFIERS } from './spelling.ts';
 import { JSONB_ITEM_TEXT, strict } from './translations.ts';
 import { filled, textValue, typeOf } from './values.ts';
 import { Written } from './written.ts';
@@ -31,6 +34,8 @@ export class PostgresDialect extends Statements {
   readonly casts: Casts;
   readonly #request: PostgresRequest;
   readonly #written: Written;
+  /** What the tables so far return, by their aliases in lower case. */
+  readonly #tables = new Map<string, 'rows' | 'scalars'>();
 
   constructor(duck: DuckThread, sql: string, request: PostgresRequest, numericScale: number) {
     super(duck);
@@ -67,13 +72,22 @@ export class PostgresDialect extends Statements {
   }
 
   protected override shown(value: Value): string | undefined {
-    // Only the struct of a topic's whole row has its offset.
-    if (value.forms?.fields !== undefined || /^STRUCT\(.*, _offset BIGINT, /s.test(value.own))
-      throw unsupported('a row as the value of a column', 'select its fields');
+    if (value.forms?.fields !== undefined) throw unsupported('a row as the value of a column', 'select its fields');
+    if (value.forms?.items !== undefined && value.own.endsWith('][]'))
+      throw unsupported('an array with several dimensions');
     if (value.literal === null && value.own === UNKNOWN) return textValue(null).sql;
     if (value.forms?.digits === undefined) return undefined;
     const exact = `case when d is not null then struct_pack(${EXACT_NUMERIC} := d) end`;
     return `list_transform([${this.casts.numerics.text(value)}], lambda d: ${exact})[1]`;
+  }
+
+  protected override written(name: string): string {
+    return this.#written.name(name);
+  }
+
+  /** The engine gives a recursive query the types of its first part. */
+  protected override recurring(value: Value): Value {
+    return typeOf(value) === 'numeric' ? this.casts.numerics.ofDigits(this.casts.numerics.digits(value)) : value;
   }
 
   protected override count(value: Value): Value {
@@ -103,6 +117,8 @@ export class PostgresDialect extends Statements {
     const call = node.type === 'TABLE_FUNCTION' ? (node['function'] as SyntaxNode) : {};
     const name = functionName(call);
     const named = { ...node, ...('column_name_alias' in node && { column_name_alias: names }) };
+    const kind = ROW_FUNCTIONS.includes(name) ? 'scalars' : 'rows';
+    this.#tables.set(String(node['alias'] || (node['table_name'] ?? name)).toLowerCase(), kind);
     if (!TABLE_FUNCTIONS.includes(name)) return super.table(named, scope);
     const alias = this.#written.name(node['alias'] as string) || name;
     if (EACH.includes(name)) {
@@ -138,7 +154,7 @@ export class PostgresDialect extends Statements {
       case 'PARAMETER':
         return parameterValue(this.#request, Number(node['identifier']), casts);
       case 'COLUMN_REF':
-        return this.#keyword(this.#written.text(node).toLowerCase());
+        return this.#name(node, scope);
       case 'CAST': {
         const type = node['try_cast'] === true ? undefined : this.#written.type(node);
         const [value] = await operands('child');
@@ -193,15 +209,21 @@ export class PostgresDialect extends Statements {
       : this.casts.cast(given, BigInt.asIntN(32, number) === number ? 'int4' : 'int8');
   }
 
-  #keyword(word: string): Value | undefined {
-    const { user, database } = this.#request.session;
-    if (/^(current_user|current_role|session_user)$/.test(word)) return textValue(user);
-    if (/^current_(catalog|database)$/.test(word)) return textValue(database);
-    if (word === 'current_schema') return textValue('public');
-    if (word === 'user')
-      throw unsupported('the keyword user in a query of topics', 'write "user" for a field, or current_user');
-    if (word === 'current_time') throw unsupported('current_time', 'use localtime');
-    return undefined;
+  /** A keyword, or the name of a table in place of its row. */
+  async #name(node: SyntaxNode, scope: Scope): Promise<Value | undefined> {
+    const keyword = keywordValue(this.#written.text(node).toLowerCase(), this.#request.session);
+    const [name, field] = node['column_names'] as readonly string[];
+    if (keyword !== undefined || field !== undefined || !this.#tables.has(name!.toLowerCase())) return keyword;
+    const sql = identifier(name!);
+    const fields = await scope.fieldsOfTable(sql);
+    if (fields === undefined) return undefined;
+    const values = fields.map(([each, own]) => ({ sql: `${sql}.${identifier(each)}`, own }));
+    // The row of a function that returns scalars is that scalar.
+    if (this.#tables.get(name!.toLowerCase()) === 'scalars' && values.length === 1)
+      return { ...values[0]!, sql: `(${values[0]!.sql})` };
+    // The row that an outer join adds is null as a whole.
+    const row = `(case when ${values.map((each) => `${each.sql} is not null`).join(' or ')} then ${sql} end)`;
+    return { sql: row, own: await scope.typeOf(sql), forms: { fields: values, names: fields.map(([each]) => each) } };
   }
 
   #condition(value: Value): string {
@@ -278,27 +300,28 @@ export class PostgresDialect extends Statements {
         own: first.own,
       };
     }
-    return value ?? this.#native(node, scope, operands, values);
+    value ??= await this.#native(node, scope, operands, values);
+    return node.type === 'GROUPING_FUNCTION' ? { sql: `${value.sql}::INTEGER`, own: 'INTEGER' } : value;
   }
 
   async #call(node: SyntaxNode, scope: Scope): Promise<Value | undefined> {
     const name = this.#written.function(node);
-    const named = ((node['arguments'] ?? []) as readonly { readonly name: string }[]).some((each) => each.name !== '');
+    const names = ((node['arguments'] ?? []) as readonly { readonly name: string }[]).map((each) => each.name);
+    const named = names.some((each) => each !== '');
     // `a.f()` is DuckDB's way to write `f(a)`.
     if (TAKES_LAMBDA.test(name) || !['', 'pg_catalog', 'main'].includes(String(node['schema']))) return undefined;
     const operands = childrenOf(node);
+    if (QUANTIFIERS.includes(functionName(operands[1] ?? {}))) return this.#quantified(name, operands, scope);
     const given = await this.values(operands, scope);
+    if (name === 'make_interval') return madeInterval(given, names, this.casts);
     const special = named ? undefined : await this.#special(name, node, given, scope);
     const choice = special === undefined && !named ? rowFor(name, given) : undefined;
     if (choice === undefined) {
       const own = /^\w/.test(name) ? node : { ...node, function_name: name, qualified_name: { path: [name] } };
       return special ?? this.#native(own, scope, operands, given);
     }
-    const hasClauses =
-      node.class === 'WINDOW' ||
-      node['distinct'] === true ||
-      node['filter'] != null ||
-      isFilled((node['order_bys'] as SyntaxNode)['orders']);
+    const isOrdered = isFilled((node['order_bys'] as SyntaxNode | undefined)?.['orders']);
+    const hasClauses = node.class === 'WINDOW' || node['distinct'] === true || node['filter'] != null || isOrdered;
     const mark = this.printer.mark;
     const bare = { ...node, function_name: mark, schema: '', qualified_name: { path: [mark] }, arguments: [] };
     const marked = {
@@ -308,9 +331,25 @@ export class PostgresDialect extends Statements {
     const [before, between, after] = (hasClauses ? await this.printer.expression(marked) : `${mark}(${mark})`).split(
       mark,
     );
+    // PostgreSQL finds the distinct values by sorting them.
+    const sorts = name.endsWith('_agg') && node['distinct'] === true && !isOrdered;
     const invoke = (own: string, ...texts: readonly string[]): string =>
-      `${before}${own}${between}${texts.join(', ')}${after}`;
+      `${before}${own}${between}${texts.join(', ')}${sorts ? ` order by ${texts[0]}` : ''}${after}`;
     return applied(choice, { name, given, casts: this.casts, invoke });
+  }
+
+  /** `text LIKE ANY (patterns)`, and the like. */
+  async #quantified(name: string, [operand, quantifier]: readonly SyntaxNode[], scope: Scope): Promise<Value> {
+    const [text, patterns] = await this.values([operand!, childrenOf(quantifier!)[0]!], scope);
+    const isAll = functionName(quantifier!) === QUANTIFIERS[1];
+    const given = ['pair.a', 'chronik_item'].map((sql) => ({ sql, own: 'VARCHAR' }));
+    const test = applied(rowFor(name, given)!, { name, given, casts: this.casts, invoke: String }).sql;
+    const any = anyItem(
+      this.casts.cast(text!, 'text').sql,
+      this.casts.cast(patterns!, 'text[]').sql,
+      isAll ? `not ${test}` : test,
+    );
+    return truth(isAll ? `(not ${any})` : any);
   }
 
   /** The calls that are syntax in PostgreSQL. */
@@ -330,20 +369,20 @@ export class PostgresDialect extends Statements {
           (node['order_bys'] as SyntaxNode)['orders'] as readonly { expression: SyntaxNode }[]
         )[0]!;
         const sorted = await this.value(expression, scope);
-        const converted = typeOf(sorted) === 'interval' ? sorted : casts.cast(sorted, 'float8');
-        return this.#native(
-          node,
-          scope,
-          [...childrenOf(node), expression],
-          [first!.own === UNKNOWN ? casts.cast(first!, 'float8') : first!, converted],
-        );
+        const isInterval = typeOf(sorted) === 'interval';
+        const number = isInterval
+          ? { sql: `epoch_us(${sorted.sql})::DOUBLE`, own: 'DOUBLE' }
+          : casts.cast(sorted, 'float8');
+        const part = first!.own === UNKNOWN ? casts.cast(first!, 'float8') : first!;
+        const result = await this.#native(node, scope, [...childrenOf(node), expression], [part, number]);
+        // The difference of two timestamps has whole days, as the usual operands have.
+        const span = `(make_timestamp((${result.sql})::BIGINT) - make_timestamp(0::BIGINT))`;
+        return isInterval ? { sql: span, own: 'INTERVAL' } : result;
       }
       case 'pg_typeof':
-        return (
-          first && textValue(TYPE_TITLES.reduce((type, [short, long]) => type.replace(short, long), typeOf(first)))
-        );
+        return first && typeTitle(first);
       default:
-        return values.length === 0 ? this.#keyword(name) : undefined;
+        return values.length === 0 ? keywordValue(name, this.#request.session) : undefined;
     }
   }
 
@@ -351,17 +390,3 @@ export class PostgresDialect extends Statements {
     return this.native(node, scope, new Map(operands.map((operand, at) => [operand, values[at]!])));
   }
 }
-
-/** The names of types in SQL. */
-const TYPE_TITLES: readonly (readonly [RegExp, string])[] = Object.entries({
-  int2: 'smallint',
-  int4: 'integer',
-  int8: 'bigint',
-  float4: 'real',
-  float8: 'double precision',
-  bool: 'boolean',
-  time: 'time without time zone',
-  timestamp: 'timestamp without time zone',
-  timestamptz: 'timestamp with time zone',
-  'other(\\[\\])?': 'json',
-}).map(([short, long]) => [new RegExp(`^${short}(?=$|\\[)`), long]);

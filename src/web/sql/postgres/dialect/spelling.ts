@@ -24,6 +24,8 @@ export const STAND_INS: Readonly<Record<string, string>> = {
   '<<': '<<@',
   '>>': '>>@',
 };
+/** Stand-ins for ANY and ALL after an operator for patterns. */
+export const QUANTIFIERS = ['chronik_any', 'chronik_all'];
 const OPERATOR = /(?:(?!--|\/\*)[-+*/<>=~!@#%^&|?])+/y;
 /** The engine has these, but with another meaning. */
 const REFUSED: Readonly<Record<string, readonly [name: string, hint: string]>> = {
@@ -58,7 +60,10 @@ export function respelled(given: string, tokens: readonly Token[]): Respelled {
     const isArrow = given.startsWith('->', token.start) && given[token.start + 2] !== '>';
     const beginsBody = call?.expectsLambda === true && (isArrow || sign === ':');
     if (beginsBody) call.expectsLambda = false;
-    const edit = beginsBody && isArrow ? { end: token.start + 2, text: '->' } : editAt(given, token, tokens[at + 1]);
+    const edit =
+      beginsBody && isArrow
+        ? { end: token.start + 2, text: '->' }
+        : (quantifierAt(given, token) ?? editAt(given, token, tokens[at + 1]));
     if (edit === undefined) continue;
     sql += given.slice(copied, token.start);
     insertions.push({ position: sql.length, added: edit.text.length - (edit.end - token.start) });
@@ -66,6 +71,12 @@ export function respelled(given: string, tokens: readonly Token[]): Respelled {
     copied = edit.end;
   }
   return { sql: sql + given.slice(copied), insertions: insertions.reverse() };
+}
+
+function quantifierAt(sql: string, { kind, text, start, end }: Token): Edit | undefined {
+  if (kind !== 'word' || !/^(any|some|all)$/.test(text)) return undefined;
+  const follows = /(\bi?like|~\*?)\s*$/i.test(sql.slice(Math.max(0, start - 40), start));
+  return follows ? { end, text: QUANTIFIERS[Number(text === 'all')]! } : undefined;
 }
 
 function editAt(sql: string, { kind, text, start, end }: Token, next: Token | undefined): Edit | undefined {

@@ -139,12 +139,13 @@ export const datePart: Rule = ([given, time], { name, casts }) => {
   throw unsupported(`${name} of ${given!.literal} from ${type}`);
 };
 
-export const dateTrunc: Rule = ([given], { name }) => {
-  const unit = unitOf(given!, name);
-  if (/^(microsecond|millisecond|second|minute|hour|day|week|month|quarter|year|decade)$/.test(unit))
-    return `date_trunc('${unit}', $2)`;
-  throw unsupported(`date_trunc to ${given!.literal}`);
-};
+function truncatedUnit(given: Value): string {
+  const unit = unitOf(given, 'date_trunc');
+  if (/^(microsecond|millisecond|second|minute|hour|day|week|month|quarter|year|decade)$/.test(unit)) return unit;
+  throw unsupported(`date_trunc to ${given.literal}`);
+}
+
+export const dateTrunc: Rule = ([given]) => `date_trunc('${truncatedUnit(given!)}', $2)`;
 
 /** PostgreSQL adds months, days and time in this order, and finds the zone's offset after each. */
 export const shifted: Rule = (values, { name }) => {
@@ -155,6 +156,15 @@ export const shifted: Rule = (values, { name }) => {
   return [time, ...steps.map((step) => step.replaceAll('$1', () => span))].join(` ${sign} `);
 };
 
+/** A part of a day keeps the offset that the time has. */
+export const dateTruncInZone: Rule = ([given, , zone]) => {
+  const [unit, name] = [truncatedUnit(given!), zoneName(zone!, '$3')];
+  const [local, cut] = [`timezone(${name}, $2)`, `date_trunc('${unit}', timezone(${name}, $2))`];
+  return /second|minute|hour/.test(unit)
+    ? `make_timestamptz(epoch_us($2) - epoch_us(${local}) + epoch_us(${cut}))`
+    : `timezone(${name}, ${cut})`;
+};
+
 export const dateBin: Rule = ([, time]) => {
   const rest = '((epoch_us($2) - epoch_us($3)) % epoch_us($1) + epoch_us($1)) % epoch_us($1)';
   return `make_${typeOf(time!)}(epoch_us($2) - ${rest})`;
@@ -162,9 +172,12 @@ export const dateBin: Rule = ([, time]) => {
 
 export const atZone: Rule = ([zone]) => {
   if (typeOf(zone!) === 'interval') return `timezone(${computed('fixed_zone', 'epoch($1)::VARCHAR')}, $2)`;
-  const name = typeof zone!.literal === 'string' ? literal(COMPUTED.zone(zone!.literal)) : computed('zone', '$1');
-  return `timezone(${name}, $2)`;
+  return `timezone(${zoneName(zone!, '$1')}, $2)`;
 };
+
+function zoneName({ literal: name }: Value, place: string): string {
+  return typeof name === 'string' ? literal(COMPUTED.zone(name)) : computed('zone', place);
+}
 
 const LOCAL_MICROS = 'epoch_us($1::TIMESTAMP)';
 export const TIME_TEXT = computed(
@@ -217,6 +230,11 @@ export const JSON_TYPE = `case json_type($1) when 'VARCHAR' then 'string' when '
 
 function jsonOf(value: Value, casts: Casts): string {
   const type = typeOf(value);
+  const { fields, names } = value.forms ?? {};
+  if (names !== undefined) {
+    const pairs = fields!.map((field, at) => `${literal(names[at]!)}, ${jsonOf(field, casts)}`);
+    return `(case when ${value.sql} is not null then json_object(${pairs.join(', ')}) end)`;
+  }
   if (type === 'numeric') return `${casts.cast(value, 'text').sql}::JSON`;
   if (type === UNKNOWN || type === 'bytea' || type === 'interval') return `to_json(${casts.cast(value, 'text').sql})`;
   const time = String.raw`regexp_replace(replace($1::VARCHAR, ' ', 'T'), '(:\d\d[.\d]*[+-]\d\d)$', '\1:00')`;
@@ -228,13 +246,26 @@ function jsonOf(value: Value, casts: Casts): string {
 
 /** The functions that build JSON of their arguments. */
 export const built: Rule = (values, { name, casts, invoke }: Call) => {
-  const isObject = name.endsWith('object');
+  const isObject = name.includes('object');
   const parts = values.map((each, at) =>
     isObject && at % 2 === 0 ? `(${jsonOf(each, casts)} ->> '$')` : jsonOf(each, casts),
   );
   let sql = parts[0]!;
   if (name.includes('build')) sql = `json_${isObject ? 'object' : 'array'}(${parts.join(', ')})`;
-  else if (name.endsWith('agg')) sql = `to_json(${invoke('list', sql)})`;
+  else if (isObject) {
+    const pairs = invoke(
+      'string_agg',
+      `to_json(${sql})::VARCHAR || ':' || coalesce((${parts[1]})::VARCHAR, 'null')`,
+      "','",
+    );
+    sql = `('{' || ${pairs} || '}')::JSON`;
+  } else if (name.endsWith('agg') && (values[0]!.forms !== undefined || values[0]!.own === UNKNOWN))
+    sql = `to_json(${invoke('list', sql)})`;
+  else if (name.endsWith('agg')) {
+    // With DISTINCT, the values are sorted as they are.
+    const item = jsonOf({ sql: 'chronik_item', own: values[0]!.own }, casts);
+    sql = `to_json(list_transform(${invoke('list', values[0]!.sql)}, lambda chronik_item: ${item}))`;
+  }
   return name.includes('jsonb') ? jsonb(sql) : { sql, own: 'JSON' };
 };
 
