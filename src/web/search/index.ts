@@ -1,5 +1,5 @@
 export type { QueryWarnings } from './advice/query-warnings.ts';
-export { topicTypes } from './engine/topic-types.ts';
+export { topicTimeFields, topicTypes } from './engine/topic-types.ts';
 export { findSkips } from './find-skips.ts';
 export { type FindInput, findWarnings, fruitlessWarnings } from './find-warnings.ts';
 export { type KeyResult, lookUpKey } from './keys/key-look-up.ts';

@@ -17,6 +17,7 @@ import {
   type WatchRecord,
 } from '../duckdb/index.ts';
 import { scanSource } from '../scan/index.ts';
+import { topicTimeFields } from '../search/index.ts';
 import type { EngineLimits, EngineQuery, EngineQuestions, FromEngine, SqlFailure, ToEngine } from './messages.ts';
 import { SqlError } from './sql-error.ts';
 import { linkFolder, storeAnswers } from './stored/store-access.ts';
@@ -51,7 +52,7 @@ export class EngineProcess {
       ...schemaMethods(services.schemas),
       ...storeAnswers(services),
       source: (topic) => scanSource(services, topic),
-      timeFields: (topic) => services.host.ownNode.ask('timeFields', topic),
+      timeFields: (topic) => topicTimeFields(services.host, topic),
     };
     this.#channel = new Channel((message) => this.#send(message), methods);
     child.on('message', (message: FromEngine) => this.#receive(message));

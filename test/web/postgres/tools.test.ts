@@ -81,6 +81,15 @@ test('REPEATABLE READ sees a topic as at its first read, and fails once records 
   await assert.rejects(client.query('select id from growing'), { code: '42P01' });
 });
 
+test('a number that a template declares a date is a timestamp', async () => {
+  const properties = { at: { type: 'date', format: 'epoch_second' } };
+  const body = JSON.stringify({ index_patterns: ['mapped'], template: { mappings: { properties } } });
+  const headers = { 'content-type': 'application/json' };
+  await fetch(`http://127.0.0.1:${port.server.webPort}/_index_template/mapped`, { method: 'PUT', headers, body });
+  await port.send('mapped', [{ at: 1_773_136_800 }]);
+  assert.deepEqual(await rowsOf(await port.connect(), 'select "at" from mapped'), [[new Date('2026-03-10T10:00Z')]]);
+});
+
 test('a held cursor ends with a transaction that is rolled back', async () => {
   using wire = await Wire.open(port.port);
   await wire.query('declare kept cursor with hold for select 1');

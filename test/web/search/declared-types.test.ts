@@ -52,6 +52,7 @@ suite('declared types', () => {
     );
     assert.deepEqual([await frontends('rules', 'name'), await frontends('rules', 'message')], [1, 2]);
     assert.equal(await count('rules', { term: { n: 10 } }), 1);
+    assert.equal(await count('rules', { term: { n: '010' } }), 0);
     assert.equal(await count('rules', { term: { day: '2026-03-02' } }), 1);
     assert.equal(await count('rules', { range: { n: { gt: 9 } } }), 2);
     assert.equal(await count('rules', { range: { day: { gte: '2026-03-01||+1d' } } }), 2);
@@ -99,6 +100,14 @@ suite('declared types', () => {
         aggs: { days: { date_histogram: { field, calendar_interval: 'day' } } },
       });
       assert.equal(await count('units', { term: { [field]: '2026-03-02' } }), 1, field);
+      const own = {
+        '@timestamp': times[2]! / 1_000,
+        start: times[2]! / 1_000,
+        end: times[2]! * 1_000 + 7,
+        ms: times[2]!,
+      }[field];
+      const inUnit = [{ term: { [field]: own } }, { range: { [field]: { gt: own } } }];
+      assert.deepEqual(await Promise.all(inUnit.map((query) => count('units', query))), [1, 1], field);
       const days = aggregations.days.buckets.map(({ key }: never) => key);
       const expected = [times[2], times[0]];
       assert.deepEqual(

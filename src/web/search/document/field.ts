@@ -1,4 +1,5 @@
 import { isoTimeText, type NameTest, namePattern } from '../../../base/index.ts';
+import type { TimeUnit } from '../../../config/index.ts';
 import { eachLeaf, epochTime, isLeaf, isText, type Leaf } from '../../values/index.ts';
 import { type Document, type FieldNames, idOf, type Place } from './document.ts';
 import type { FieldType } from './field-types.ts';
@@ -21,6 +22,8 @@ export interface Field {
   readonly mayBeDate?: boolean | undefined;
   /** The field whose numbers are converted to give these times. */
   readonly converts?: Field;
+  /** The unit of those numbers. */
+  readonly unit?: TimeUnit;
   /** Set if the field is the record's topic, partition, offset or timestamp. */
   readonly place?: PlaceField;
   /** Whether the field is part of key, value or headers, whose words are indexed. */
@@ -86,7 +89,15 @@ export function typedField(field: Field, type: FieldType): Field {
     const own = converts.leaves(document);
     return own.length === 0 && isEventTime ? [document.timestamp] : own.map(convert);
   };
-  return { ...recordField(field.asked, field.name, leaves), isKeyword: false, isTime: true, converts };
+  return { ...recordField(field.asked, field.name, leaves), isKeyword: false, isTime: true, converts, unit: type.unit };
+}
+
+/** A number in a query has the unit of its field, unless the query names a format. Other values stay as they are. */
+export function inUnitOf<Value>({ unit }: Field, value: Value, hasFormat: boolean | undefined): Value | string {
+  const time = unit === undefined || hasFormat ? undefined : epochTime(value, unit);
+  return time === undefined
+    ? value
+    : new Temporal.Instant(BigInt(time.ms) * 1_000_000n + BigInt(time.nanos)).toString({ fractionalSecondDigits: 9 });
 }
 
 /** For ranges, sorting and aggregations, in which dates that no mapping names stay dates. */

@@ -1,15 +1,26 @@
-import type { AnalyzerName } from '../../../config/index.ts';
+import type { AnalyzerName, TimeFields } from '../../../config/index.ts';
 import type { WebHost } from '../../api/index.ts';
 import { joinMappings, type Setups, sharedSetups, templatesOf } from '../../ingest/index.ts';
 import { declarations, type FieldTypes } from '../document/field-types.ts';
 
-type Declared = Pick<FieldTypes, 'declared' | 'rules'>;
+type Declared = Pick<FieldTypes, 'declared' | 'rules'> & { readonly times: TimeFields };
 
 /** By the templates and the mapping that a topic has. */
 const known = new WeakMap<Setups, Map<string, Declared>>();
 
 /** What templates, the topic's own mapping and its settings say about its fields. */
 export async function topicTypes(host: WebHost, topic: string, analyzer: AnalyzerName): Promise<FieldTypes> {
+  const { declared, rules, units } = await declaredOf(host, topic);
+  return { declared, rules, units, isOfLogs: analyzer.startsWith('logs') };
+}
+
+/** The fields whose numbers are times, by `time.fields` or as dates of a mapping. */
+export async function topicTimeFields(host: WebHost, topic: string): Promise<TimeFields> {
+  const { times, units } = await declaredOf(host, topic);
+  return [...new Map([...times, ...units])];
+}
+
+async function declaredOf(host: WebHost, topic: string): Promise<Declared & Pick<FieldTypes, 'units'>> {
   const [setups, units] = await Promise.all([
     host.shared.get(sharedSetups).current(),
     host.ownNode.ask('timeFields', topic),
@@ -22,7 +33,11 @@ export async function topicTypes(host: WebHost, topic: string, analyzer: Analyze
     .getOrInsertComputed(setups, () => new Map())
     .getOrInsertComputed(key, () => {
       const mapping = joinMappings([setups.planOf(templates).mapping, ...(own === undefined ? [] : [own.content])]);
-      return { declared: declarations(mapping), rules: mapping.rules };
+      const times = mapping.fields.flatMap(
+        ([name, kind, source]): TimeFields =>
+          source === undefined && (kind === 'date' || kind === 'seconds') ? [[name, kind === 'date' ? 'ms' : 's']] : [],
+      );
+      return { declared: declarations(mapping), rules: mapping.rules, times };
     });
-  return { ...declared, units, isOfLogs: analyzer.startsWith('logs') };
+  return { ...declared, units };
 }

@@ -2,7 +2,7 @@ import { parseIsoTime } from '../../../base/index.ts';
 import { compareTexts, dateOf, type Leaf, nanosOf, numberOf } from '../../values/index.ts';
 import { type AddressRange, parseAddress, versionRange } from '../document/addresses.ts';
 import type { Place } from '../document/document.ts';
-import { type Field, forOrder } from '../document/field.ts';
+import { type Field, forOrder, inUnitOf } from '../document/field.ts';
 import { isWholeKey, longIn } from '../document/long-keys.ts';
 import { SearchError } from '../request/search-error.ts';
 import type { Interval } from '../table/narrowing.ts';
@@ -86,8 +86,9 @@ function intervalOf(
   return low === undefined || high === undefined ? undefined : [low, high];
 }
 
-function limitOf(field: Field, { value, isIncluded }: RangeLimit, options: RangeOptions, isEnd: boolean): Limit {
+function limitOf(field: Field, limit: RangeLimit, options: RangeOptions, isEnd: boolean): Limit {
   const { dates, hasExactTimes = false } = options;
+  const [value, isIncluded] = [inUnitOf(field, limit.value, dates.hasFormat), limit.isIncluded];
   const text = String(value);
   const time = parseIsoTime(text);
   const roundsUp = isEnd && (time === undefined || !(hasExactTimes || time.fractionDigits > 0));

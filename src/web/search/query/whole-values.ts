@@ -3,7 +3,7 @@ import { askedValueWord, DATE_MARK, dateOf, type Leaf, nanosOf, VALUE_MARK, valu
 import { type AddressRange, addressesIn, parseAddress, parseNetwork, wrongNetwork } from '../document/addresses.ts';
 import type { Place } from '../document/document.ts';
 import { idOf, placeOf } from '../document/document.ts';
-import { type Field, forOrder } from '../document/field.ts';
+import { type Field, forOrder, inUnitOf } from '../document/field.ts';
 import { isWholeKey, longKeyTest } from '../document/long-keys.ts';
 import { SearchError } from '../request/search-error.ts';
 import { bestField, weightOf } from '../score/bm25.ts';
@@ -87,7 +87,9 @@ export function addressClause(field: Field, ranges: readonly AddressRange[]): Cl
 }
 
 function equalClause(field: Field, texts: readonly string[], context: QueryContext): Clause {
-  const words = new Set(texts.flatMap((text) => askedValueWord(text) ?? []));
+  // No number of JSON is written with zeros before it, so the keyword 007 is not 7.
+  const numbers = comparesMeaning(field, context) ? texts : texts.filter((text) => !/^-?0\d/.test(text));
+  const words = new Set(numbers.flatMap((text) => askedValueWord(text) ?? []));
   const dates = texts.filter((text) =>
     field.isKeyword ? comparesMeaning(field, context) && parseIsoTime(text) !== undefined : MAY_BE_DATE.test(text),
   );
@@ -172,7 +174,10 @@ function placeClause(field: Field, texts: readonly string[], context: QueryConte
       const number = Number(askedValueWord(text)?.slice(VALUE_MARK.length));
       return Number.isInteger(number) ? [[number, number]] : [];
     }
-    const span = spanOf(text, { ...context, dates: datesFor(field, context) });
+    const span = spanOf(inUnitOf(field, text, context.dates.hasFormat), {
+      ...context,
+      dates: datesFor(field, context),
+    });
     if (span === undefined) throw noDate(text, context.dates);
     return [span];
   });
