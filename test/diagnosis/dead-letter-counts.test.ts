@@ -39,6 +39,7 @@ test('dead letters count for their own group until they are sent back', async (t
     accepts,
     isDryRun: false,
     sendsUnchecked: true,
+    targets: ['jobs'],
   });
   assert.deepEqual(await waiting('mailers'), { count: 0, isComplete: true });
   assert.deepEqual(await waiting('others'), { count: 1, isComplete: true });
