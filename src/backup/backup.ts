@@ -43,6 +43,8 @@ import { inParallel } from './workers.ts';
 
 const CLEANUP_POLICY = 'cleanup.policy';
 const SCHEMAS = '_schemas';
+const METADATA = '__meta';
+const HAS_SECRETS = `${METADATA} contains secret settings in readable form, so it is never backed up. To save the metadata of a cluster without them, prepare it for disaster recovery: see docs/disaster-recovery.md`;
 const UNFINISHED = 'a restore has not finished filling it. Repeat the backup when that restore is complete';
 
 export interface BackupOptions {
@@ -282,6 +284,7 @@ async function chosenTopics(
   const chosen: MetadataResponseTopic[] = [];
   for (const name of unique) {
     try {
+      if (name === METADATA) throw new BackupError(HAS_SECRETS);
       const topic = present.get(name);
       chosen.push(topic?.errorCode === ErrorCode.NONE ? topic : (await existingTopics(client, [name]))[0]!);
     } catch (error) {

@@ -182,3 +182,12 @@ test('a topic stays closed if the store refuses its records, also after AlterCon
   assert.equal(await done(cluster, 'consume copy --format %v'), 'a');
   assert.doesNotMatch((await run(cluster, 'doctor')).stdout, /closed/);
 });
+
+test('the metadata log, which has secret settings, is refused by name', async (t) => {
+  const { store, save } = await setUp(t);
+  const put = t.mock.method(store, 'put');
+  await assert.rejects(save({ topics: ['__meta'] }), /__meta contains secret settings.*disaster recovery/);
+  const { topics, failed } = await save({ topics: ['__meta', 'orders'] });
+  assert.deepEqual([namesOf(topics), namesOf(failed)], [['orders'], ['__meta']]);
+  assert.ok(put.mock.calls.every(({ arguments: [key] }) => !key.includes('__meta')));
+});
