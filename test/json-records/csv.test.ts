@@ -125,7 +125,7 @@ test('a file without a heading keeps its first row', async () => {
   const text = 'U-17,5\nU-17,5\nU-18,\n';
   const numbered = await read(text, { heading: 0, key: 'column1' });
   assert.deepEqual(numbered.values.slice(1), ['{"column1":"U-17","column2":5}', '{"column1":"U-18","column2":null}']);
-  assert.equal(numbered.notes[0], 'The file has no heading. Columns: column1, column2.');
+  assert.equal(numbered.notes[0], 'The file has no heading. Separator: ",". Columns: column1, column2.');
   assert.equal((await read(text, { columns: ['id', 'n'] })).values[0], '{"id":"U-17","n":5}');
   assert.deepEqual((await read('a,b\n1,2\n', { heading: 1, columns: ['x', 'y'] })).values, ['{"x":1,"y":2}']);
   await assert.rejects(read(text, { columns: ['id'] }), /line 1 has 2 cells, but the option columns has 1/);
@@ -137,7 +137,7 @@ test('addresses and telephone numbers stay text, and the notes name each convert
   const { values, notes, warnings } = await read(text, { decimal: ',', number: ['people'] });
   assert.equal(values[0], '{"ip":"192.168.178.101","phone":"612 345 678","people":1234567,"load":1234567.5,"up":true}');
   assert.deepEqual(notes, [
-    'Line 1 is the heading. Columns: ip, phone, people, load, up.',
+    'Line 1 is the heading. Separator: ";". Columns: ip, phone, people, load, up.',
     'Stored as numbers: people (1.234.567 becomes 1234567), load (1.234.567,5 becomes 1234567.5).',
     'Stored as booleans: up.',
   ]);
@@ -168,4 +168,24 @@ test('any text comes back from its cell', async () => {
       );
     }),
   );
+});
+
+test('a decimal comma does not choose the separator', async () => {
+  for (const [text, heading, first, separator] of [
+    ['21,5;48,2\n21,7;47,9\n', 0, '{"column1":21.5,"column2":48.2}', '";"'],
+    ['21,5\t48,2\n21,7\t47,9\n', 0, '{"column1":21.5,"column2":48.2}', 'tab'],
+    ['Doe, J;1,5\nRoe, K;2,5\n', 0, '{"column1":"Doe, J","column2":1.5}', '";"'],
+    ['21,5\n21,7\n', 0, '{"column1":21.5}', 'none'],
+    ['price\n1,5\n2,5\n', undefined, '{"price":1.5}', 'none'],
+    ['id,n,price\n1,2,"1,5"\n', undefined, '{"id":1,"n":2,"price":1.5}', '","'],
+    ['1,"1,5"\n', 0, '{"column1":1,"column2":1.5}', '","'],
+  ] as const) {
+    const { values, notes } = await read(text, { decimal: ',', heading });
+    assert.equal(values[0], first);
+    assert.ok(notes[0]!.includes(`Separator: ${separator}.`), notes[0]);
+  }
+  assert.deepEqual((await read('1,2\n', { decimal: ',', heading: 0, separator: ',' })).values, [
+    '{"column1":1,"column2":2}',
+  ]);
+  await assert.rejects(read('21,5;48,2\n21,7;47,9\n', { decimal: ',' }), /no heading, since it has the number 21,5/);
 });

@@ -1,12 +1,11 @@
 import { counted, HttpError } from '../../base/index.ts';
-import { Column, type DecimalMark } from './column.ts';
+import { Column } from './column.ts';
 import { type Layout, type LayoutOptions, layoutOf } from './layout.ts';
 import { hasContent, type Row, rowsOf } from './rows.ts';
 
 export interface CsvOptions extends LayoutOptions {
   /** The column that is also the key of the records. */
   readonly key?: string | undefined;
-  readonly decimal?: DecimalMark | undefined;
   /** The names of the columns. The file then has no heading, unless `heading` gives its line. */
   readonly columns?: readonly string[] | undefined;
   /** Columns that are text even if they have only numbers. */
@@ -27,7 +26,7 @@ export interface CsvFile {
   readonly columns: readonly string[];
   /** The name of the column with the keys. */
   readonly keyColumn: string | undefined;
-  /** Which line is the heading, and which columns are converted. */
+  /** Which line is the heading, what the separator is, and which columns are converted. */
   readonly notes: readonly string[];
   /** What was left out, and which numbers stay text. */
   readonly warnings: readonly string[];
@@ -92,11 +91,12 @@ export async function readCsv(bytes: Buffer, options: CsvOptions): Promise<CsvFi
   };
   const keptNames = kept.map(([, { name }]) => name);
   const start = hasHeading ? `Line ${heading.line} is the heading` : 'The file has no heading';
+  const separatorText = names.length === 1 ? 'none' : separator === '\t' ? 'tab' : JSON.stringify(separator);
   return {
     count: seen.count,
     columns: keptNames,
     keyColumn: names[keyAt],
-    notes: [`${start}. Columns: ${namesText(keptNames)}.`, ...conversions(columns)],
+    notes: [`${start}. Separator: ${separatorText}. Columns: ${namesText(keptNames)}.`, ...conversions(columns)],
     warnings: warningsOf(layout, seen, columns),
     async *records() {
       for await (const rows of rowsOf(bytes, layout)) yield rows.filter(isData).map(recordOf);

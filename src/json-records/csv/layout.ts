@@ -1,4 +1,5 @@
 import { HttpError, maxOf } from '../../base/index.ts';
+import type { DecimalMark } from './column.ts';
 import { signOfData } from './heading.ts';
 import { type Quoting, tabQuoting } from './quoting.ts';
 import { type Dialect, hasContent, type Row, rowsOf } from './rows.ts';
@@ -13,10 +14,16 @@ export interface Layout extends Dialect, Quoting {
 
 export interface LayoutOptions {
   readonly separator?: string | undefined;
+  readonly decimal?: DecimalMark | undefined;
   /** The line that names the columns, from 1; 0 if there is none. */
   readonly heading?: number | undefined;
   /** Whether quotes enclose cells, or are text. */
   readonly quotes?: 'enclose' | 'text' | undefined;
+}
+
+interface Candidate extends Layout {
+  readonly fit: number;
+  readonly below: readonly Row[];
 }
 
 const SEPARATORS = ['\t', ';', ',', '|'];
@@ -30,10 +37,22 @@ const DECLARED = /^"?sep=(.)"?\s*[\r\n]/i;
 /** Finds what `given` leaves open. Throws HttpError rather than take data for the heading. */
 export async function layoutOf(bytes: Buffer, given: LayoutOptions): Promise<Layout> {
   const declared = DECLARED.exec(bytes.toString('latin1', 0, 16))?.[1];
-  const named = given.separator ?? declared;
-  let best: (Layout & { readonly fit: number; readonly below: readonly Row[] }) | undefined;
+  let named = given.separator ?? declared;
+  if (given.decimal === ',') named ??= (await bestLayout(withoutDecimalCommas(bytes), given)).separator;
+  const best = await bestLayout(bytes, { ...given, separator: named }, declared);
+  if (given.heading === undefined) checkHeading(best, best.below);
+  return best;
+}
+
+/** The start of a file, in which no comma between digits can be taken for the separator. */
+function withoutDecimalCommas(bytes: Buffer): Buffer {
+  return Buffer.from(bytes.toString('latin1', 0, SAMPLE_BYTES).replace(/(?<=\d),(?=\d)/g, '.'), 'latin1');
+}
+
+async function bestLayout(bytes: Buffer, given: LayoutOptions, declared?: string): Promise<Candidate> {
+  let best: Candidate | undefined;
   let failure: unknown;
-  for (const separator of named === undefined ? SEPARATORS : [named]) {
+  for (const separator of given.separator === undefined ? SEPARATORS : [given.separator]) {
     const quoting =
       separator === '\t' && given.quotes === undefined
         ? await tabQuoting(bytes)
@@ -59,7 +78,6 @@ export async function layoutOf(bytes: Buffer, given: LayoutOptions): Promise<Lay
   if (failure !== undefined && (best?.fit ?? 0) === 0 && best?.isQuoted !== true && hasSeparator(best)) throw failure;
   if (best === undefined)
     throw new HttpError(400, given.heading ? `no row begins in line ${given.heading}` : 'the file is empty');
-  if (given.heading === undefined) checkHeading(best, best.below);
   return best;
 }
 

@@ -29,7 +29,7 @@ suite('files', () => {
       status: 200,
       count: 2,
       columns: ['id', 'city', 'price'],
-      notes: ['Line 1 is the heading. Columns: id, city, price.'],
+      notes: ['Line 1 is the heading. Separator: ";". Columns: id, city, price.'],
       warnings: checked.warnings,
     });
     assert.match(String(checked.warnings), /price is stored as text/);
@@ -54,7 +54,7 @@ suite('files', () => {
     const rows = 'U-17,1.50\nU-18,2\n';
     assert.match((await produce('headless --csv', rows)).stderr, /no heading.*set --heading/);
     const { stderr } = await produce('headless --csv --columns id price', rows);
-    assert.match(stderr, /no heading\. Columns: id, price\.\nStored as numbers: price\./);
+    assert.match(stderr, /no heading\. Separator: ","\. Columns: id, price\.\nStored as numbers: price\./);
     await send('headless', 'columns=id&columns=price', rows);
     assert.deepEqual(
       await valuesIn(web, 'headless'),
