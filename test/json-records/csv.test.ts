@@ -189,3 +189,16 @@ test('a decimal comma does not choose the separator', async () => {
   ]);
   await assert.rejects(read('21,5;48,2\n21,7;47,9\n', { decimal: ',' }), /no heading, since it has the number 21,5/);
 });
+
+test('rows of empty cells and removed spaces are reported, but empty lines are not', async () => {
+  for (const [text, warning] of [
+    ['answer\nyes\n\n""\nno\n', /^1 row is left out, because all cells are empty, first in line 4\.$/],
+    ['answer\nyes\n""', /^1 row is left out.* line 3/],
+    ['a,b\r\n\r\n1,2\r\n,\r\n3,4\r\n , \r\n', /^2 rows are left out.* line 4/],
+    ['a,b\n\n1,2\n\n\n', /^$/],
+    ['user, pw\nbob,  two\n', /^Spaces before cells are removed, because line 1/],
+  ] as const)
+    assert.match((await read(text)).warnings, warning, text);
+  assert.deepEqual((await read('user, pw\nbob, " two"\n')).values, ['{"user":"bob","pw":" two"}']);
+  await assert.rejects(read('a,b\n\n1,2\n\n1,"2\n'), /line 5: a quote is not closed/);
+});

@@ -63,8 +63,8 @@ export async function readCsv(bytes: Buffer, options: CsvOptions): Promise<CsvFi
     named !== 1 && heading.cells.every((name, at) => name.trim() === cells[at]?.trim());
   const isData = (row: Row): boolean =>
     hasHeading ? row.line > heading.line && !repeatsHeading(row) : row.line >= heading.line;
-  const seen: Seen = { count: 0, repeated: 0, keyless: 0, firstKeylessLine: 0, last: heading };
-  for await (const rows of rowsOf(bytes, layout))
+  const seen: Seen = { count: 0, repeated: 0, keyless: new Lines(), blank: new Lines(), last: heading };
+  for await (const rows of rowsOf(bytes, layout, (line) => seen.blank.add(line)))
     for (const row of rows) {
       const { line, cells } = row;
       if (line > heading.line && !isData(row)) seen.repeated++;
@@ -72,7 +72,7 @@ export async function readCsv(bytes: Buffer, options: CsvOptions): Promise<CsvFi
       if (cells.length < named || cells.findLastIndex(hasContent) >= names.length)
         throw wrongWidth(row, cells.length > names.length, `${source} has ${names.length}`, separator);
       for (let at = 0; at < columns.length; at++) columns[at]!.see(cells[at] ?? '', line);
-      if (keyAt >= 0 && !cells[keyAt] && seen.keyless++ === 0) seen.firstKeylessLine = line;
+      if (keyAt >= 0 && !cells[keyAt]) seen.keyless.add(line);
       seen.count++;
       seen.last = row;
     }
@@ -108,9 +108,25 @@ export async function readCsv(bytes: Buffer, options: CsvOptions): Promise<CsvFi
 interface Seen {
   count: number;
   repeated: number;
-  keyless: number;
-  firstKeylessLine: number;
+  readonly keyless: Lines;
+  readonly blank: Lines;
   last: Row;
+}
+
+/** Counts the rows of one kind. */
+class Lines {
+  #count = 0;
+  #first = 0;
+
+  add(line: number): void {
+    if (this.#count++ === 0) this.#first = line;
+  }
+
+  warning(one: string, several: string, rest: string): string | undefined {
+    return this.#count === 0
+      ? undefined
+      : `${counted(this.#count, one, several)} ${rest}, first in line ${this.#first}.`;
+  }
 }
 
 function columnsOf(names: readonly string[], separator: string, { decimal, text, number }: CsvOptions): Column[] {
@@ -130,16 +146,22 @@ function conversions(columns: readonly Column[]): string[] {
   });
 }
 
-function warningsOf({ heading, titles, quoteNote }: Layout, seen: Seen, columns: readonly Column[]): string[] {
-  const { repeated, keyless, firstKeylessLine, last } = seen;
+function warningsOf(
+  { heading, titles, isSpaced, quoteNote }: Layout,
+  seen: Seen,
+  columns: readonly Column[],
+): string[] {
+  const { repeated, keyless, blank, last } = seen;
   return [
     titles > 0 &&
       `The heading is in line ${heading.line}. ${counted(titles, 'row')} before it ${titles === 1 ? 'is' : 'are'} left out.`,
     repeated > 0 &&
       `${counted(repeated, 'row repeats', 'rows repeat')} the heading, and ${repeated === 1 ? 'is' : 'are'} left out.`,
     TOTAL.test(last.cells.find(hasContent)!) && `Line ${last.line} seems to be a total, but becomes a record too.`,
-    keyless > 0 &&
-      `${counted(keyless, 'record gets', 'records get')} no key, because the cell is empty, first in line ${firstKeylessLine}.`,
+    blank.warning('row is', 'rows are', 'left out, because all cells are empty'),
+    keyless.warning('record gets', 'records get', 'no key, because the cell is empty'),
+    isSpaced &&
+      `Spaces before cells are removed, because line ${heading.line} has one after each separator. Spaces within quotes stay.`,
     quoteNote,
     ...columns.map(({ warning }) => warning),
   ].filter((warning) => typeof warning === 'string');

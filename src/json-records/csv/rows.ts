@@ -26,26 +26,35 @@ const PROBLEMS: Readonly<Record<string, string>> = {
   INVALID_OPENING_QUOTE: `a cell has a quote in its middle: ${QUOTING}`,
 };
 
-/** The rows of CSV in UTF-8 that have content, some at a time. Throws HttpError after the rows before a wrong quote. */
+/**
+ * The rows of CSV in UTF-8 that have content, some at a time. `onBlank` gets the lines of the others, except for empty
+ * lines. Throws HttpError after the rows before a wrong quote.
+ */
 export async function* rowsOf(
   bytes: Buffer,
   { separator, isSpaced, isQuoted }: Dialect,
+  onBlank?: (line: number) => void,
 ): AsyncGenerator<readonly Row[], void> {
   const { parse } = await import('csv-parse');
+  let rows: Row[] = [];
+  // The parser counts the empty lines.
+  let line = 1;
   const options: Options = {
     delimiter: separator,
     record_delimiter: ['\r\n', '\n', '\r'],
     relax_column_count: true,
     ltrim: isSpaced,
     quote: isQuoted ? '"' : false,
+    skip_empty_lines: true,
+    on_record: (cells, { empty_lines }) => {
+      if (cells.some(hasContent)) rows.push({ line: line + empty_lines, cells });
+      else onBlank?.(line + empty_lines);
+      line++;
+      for (const cell of cells) if (cell.includes('\n') || cell.includes('\r')) line += cell.match(LINE_END)!.length;
+      return null;
+    },
   };
-  let rows: Row[] = [];
-  let line = 1;
-  const parser = parse(options).on('data', (cells: string[]) => {
-    if (cells.some(hasContent)) rows.push({ line, cells });
-    line++;
-    for (const cell of cells) if (cell.includes('\n') || cell.includes('\r')) line += cell.match(LINE_END)!.length;
-  });
+  const parser = parse(options).resume();
   parser.on('error', () => undefined);
   for (let at = 0; !parser.destroyed; at += CHUNK_BYTES) {
     if (at < bytes.length) parser.write(bytes.subarray(at, at + CHUNK_BYTES));
@@ -55,7 +64,8 @@ export async function* rowsOf(
     rows = [];
   }
   const error = parser.errored as CsvError | null;
-  if (error !== null) throw new HttpError(400, `line ${line}: ${PROBLEMS[error.code] ?? error.message}`);
+  if (error !== null)
+    throw new HttpError(400, `line ${line + parser.info.empty_lines}: ${PROBLEMS[error.code] ?? error.message}`);
 }
 
 export function hasContent(cell: string): boolean {
