@@ -33,11 +33,12 @@ export async function planSettings(
     changing ??= change(changed, false);
     return changing;
   };
+  const update = { resource, values: new Map(changed.map(({ name, value }) => [name, value])) };
   return settings.map((setting): Step => {
     const { name, value, place } = setting;
     const step = { kind, name: resource.resourceName || 'cluster', place };
     if (!changed.includes(setting)) return { ...step, action: 'none', detail: `${name}=${value}` };
     const detail = isSecretSetting(name) ? name : `${name}: ${values.get(name) ?? '(none)'} -> ${value}`;
-    return { ...step, action: 'change', detail, run };
+    return { ...step, action: 'change', detail, update, run };
   });
 }

@@ -1,4 +1,4 @@
-import { BrokerUnavailableError } from '../client/index.ts';
+import { BrokerUnavailableError, type Resource } from '../client/index.ts';
 import { InputError } from './fields.ts';
 
 /** One line of a plan. */
@@ -9,6 +9,8 @@ export interface Step {
   readonly name: string;
   readonly detail: string;
   readonly place: string;
+  /** What `run` sets. The steps of one resource share this object. */
+  readonly update?: { readonly resource: Resource; readonly values: ReadonlyMap<string, string> };
   readonly run?: () => Promise<unknown>;
 }
 

@@ -97,3 +97,19 @@ test('a server applies seed.file and create.topics at each start, and writes the
     await assert.rejects(Chronik.start({ settings: { 'create.topics': 'a:1:3' } }), { name: 'ConfigError' });
   });
 });
+
+test('a setting that deletes records is announced, also in a dry run', async () => {
+  await using kafka = await startTestServer({ topics: ['orders'] });
+  const run = (words: string[], input = '') => runInProcess(['-b', kafka.bootstrapServers, ...words], { input });
+  await run(['produce', 'orders'], 'a\nb\n');
+  await withFolder(async (folder) => {
+    const file = join(folder, 'seed.yaml');
+    await writeFile(file, 'topics: [{name: orders, configs: {cleanup.policy: compact, segment.ms: 7000000}}]');
+    for (const flag of ['--dry-run', '--yes']) {
+      const { code, stderr } = await run(['apply', file, flag]);
+      assert.equal(code, 0);
+      assert.equal(stderr.match(/^orders: 2 records have no key and will be deleted/gm)?.length, 1, stderr);
+    }
+    assert.doesNotMatch((await run(['apply', file])).stderr, /without a key/);
+  });
+});

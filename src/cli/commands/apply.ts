@@ -1,25 +1,27 @@
 import type { Command } from 'commander';
 import { counted } from '../../base/index.ts';
-import type { SeedRegistry, SeedSchema } from '../../seed/index.ts';
+import type { KafkaClient } from '../../client/index.ts';
+import type { SeedRegistry, SeedSchema, Step } from '../../seed/index.ts';
 import { Registry, type RegistryOptions, registryOption, subjectPath } from '../connection/registry.ts';
 import { withKafka } from '../connection/with-kafka.ts';
 import { CommandError } from '../failure.ts';
-import { printRecords, report } from '../output/output.ts';
+import { confirmOnTerminal } from '../output/confirm.ts';
+import { note, printRecords, report } from '../output/output.ts';
 import { terminal } from '../output/terminal.ts';
 import { RegistrySchemas } from '../records/registry-schemas.ts';
+import type { ChangeOptions } from './changed-settings.ts';
 
 const HELP = `
 The file is YAML or JSON, with the fields settings, topics, schemas, users, acls and groups. Applying it again changes
-nothing. Nothing is deleted, and records, committed offsets and passwords are never overwritten.
+nothing. No resource is deleted, and records, committed offsets and passwords are never overwritten. Compaction or a
+shorter retention can delete records: the command says so first.
 
 Examples:
   echo '{"topics":[{"name":"orders","partitions":3}]}' > seed.json
   chronik apply seed.json --dry-run
   chronik apply seed.json`;
 
-interface ApplyOptions extends RegistryOptions {
-  readonly dryRun?: boolean;
-}
+type ApplyOptions = RegistryOptions & ChangeOptions;
 
 /** `chronik apply` */
 export function addApplyCommand(program: Command): void {
@@ -27,6 +29,7 @@ export function addApplyCommand(program: Command): void {
     .command('apply <file>')
     .description('create what a seed file declares: topics, settings, schemas, records, offsets, users and ACLs')
     .option('--dry-run', 'only show the plan')
+    .option('-y, --yes', 'do not ask before a change that deletes records')
     .addOption(registryOption())
     .addHelpText('after', HELP)
     .action((file: string, _: unknown, command: Command) => apply(file, command.optsWithGlobals()));
@@ -41,6 +44,7 @@ async function apply(file: string, options: ApplyOptions): Promise<void> {
       const steps = await planSeed(seed, { client, registry: remoteRegistry(new Registry(options)) });
       const plan = steps.map(({ action, kind, name, detail }) => ({ action, kind, name, detail }));
       if (options.output === 'table') printRecords('table', plan, ['action', 'kind', 'name', 'detail']);
+      await announceImpact(client, steps, options);
       const changes = steps.filter(({ run }) => run !== undefined).length;
       const isApplied = options.dryRun !== true;
       advice = '\nThe steps before this one are done. Correct the file and apply it again.';
@@ -52,6 +56,18 @@ async function apply(file: string, options: ApplyOptions): Promise<void> {
   } catch (error) {
     throw error instanceof InputError ? new CommandError(error.message + advice) : error;
   }
+}
+
+/** Says what the plan's settings mean for stored records, and asks once if they delete some. */
+async function announceImpact(client: KafkaClient, steps: readonly Step[], options: ChangeOptions): Promise<void> {
+  const { settingsImpact } = await import('../../diagnosis/index.ts');
+  let isLoss = false;
+  for (const { resource, values } of new Set(steps.flatMap(({ update }) => update ?? []))) {
+    const { effects, warnings, losesRecords } = await settingsImpact(client, resource, values);
+    for (const sentence of [...effects, ...warnings]) note(`${resource.resourceName || 'cluster'}: ${sentence}`);
+    isLoss ||= losesRecords;
+  }
+  if (isLoss && options.dryRun !== true) await confirmOnTerminal('apply the plan?', options);
 }
 
 function remoteRegistry(registry: Registry): SeedRegistry {
