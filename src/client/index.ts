@@ -91,7 +91,13 @@ export {
   partitionNames,
   requireStableOffsets,
 } from './groups/group-state.ts';
-export { deadLetterTopicOf, type Redriven, redriveDeadLetters, redriveSelections } from './groups/redrive.ts';
+export {
+  deadLetterTopicOf,
+  type Redriven,
+  redriveDeadLetters,
+  redriveSelections,
+  skipWarnings,
+} from './groups/redrive.ts';
 export { isRedriveProgress, resumeOffset } from './groups/redrive-progress.ts';
 export {
   addedPartitions,

@@ -104,14 +104,14 @@ for (const source of ['dlq', 'connect']) {
     await eventually(async () => (await values(topic)).length === 2, 'the marker');
     await send(dead, 'aborted', headers(1));
     await send(dead, 'committed', headers(0));
-    assert.deepEqual(await redrive(dead, false), [{ origin: topic, sent: 1, lost: 0 }]);
+    assert.deepEqual(await redrive(dead, false), [{ origin: topic, sent: 1, lost: 0, skipped: 0 }]);
     assert.deepEqual(await values(topic), ['committed', 'later', 'committed']);
 
     await send(dead, 'aborted', headers(1));
     await deleteRecordsBefore(kafka, await planRecordDeletion(kafka, [{ topic, partition: 0 }], 'all'));
     await assert.rejects(redrive(dead, false), /dead letter at offset 2 .* may be of an aborted transaction/);
     // The refusal has not skipped the letter.
-    assert.deepEqual(await redrive(dead), [{ origin: topic, sent: 1, lost: 0 }]);
+    assert.deepEqual(await redrive(dead), [{ origin: topic, sent: 1, lost: 0, skipped: 0 }]);
   });
 }
 
@@ -123,7 +123,7 @@ test('a record of a later topic of the same name is not taken for the original',
   await send('b.dead', null, letterOf('b', 0), Date.now() - 1_000);
   await create('b', true);
   await send('b', 'new');
-  assert.deepEqual(await redrive('b.dead'), [{ origin: 'b', sent: 1, lost: 2 }]);
+  assert.deepEqual(await redrive('b.dead'), [{ origin: 'b', sent: 1, lost: 2, skipped: 0 }]);
   assert.deepEqual(await values('b'), ['new', 'copy']);
 });
 
@@ -260,8 +260,8 @@ test('letters for a topic or partition that no longer exists are lost, and the o
   await send('left.dead', 'no partition', letterHeaders({ topic: 'left', partition: 1, offset: 0 }));
   await send('left.dead', 'last', letterOf('left', 99));
   assert.deepEqual(await redrive('left.dead'), [
-    { origin: 'left', sent: 2, lost: 1 },
-    { origin: 'deleted', sent: 0, lost: 1 },
+    { origin: 'left', sent: 2, lost: 1, skipped: 0 },
+    { origin: 'deleted', sent: 0, lost: 1, skipped: 0 },
   ]);
   assert.deepEqual(await redrive('left.dead'), []);
   assert.deepEqual(await values('left'), ['first', 'last']);
@@ -282,7 +282,7 @@ for (const errorCode of [ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, ErrorCode.NONE]) 
     });
     await assert.rejects(redrive(`${topic}.dead`), { code: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION });
     lagging.mock.restore();
-    assert.deepEqual(await redrive(`${topic}.dead`), [{ origin: topic, sent: 1, lost: 0 }]);
+    assert.deepEqual(await redrive(`${topic}.dead`), [{ origin: topic, sent: 1, lost: 0, skipped: 0 }]);
   });
 }
 
@@ -377,7 +377,7 @@ test('large originals are read and sent in several rounds, in the order of their
   for (const offset of offsets) await send('large', String(offset).padEnd(1_000_000));
   for (const offset of offsets.toReversed()) await send('large.dead', null, letterOf('large', offset, id));
   const read = t.mock.method(Fetcher.prototype, 'read');
-  assert.deepEqual(await redrive('large.dead'), [{ origin: 'large', sent: 20, lost: 0 }]);
+  assert.deepEqual(await redrive('large.dead'), [{ origin: 'large', sent: 20, lost: 0, skipped: 0 }]);
   const { highWatermark } = await read.mock.calls.at(-1)!.result!;
   assert.ok(highWatermark > 20, 'some were sent before the last one was read');
   for (const at of offsets) {
@@ -398,7 +398,7 @@ test('an original above the high watermark of a new leader is not lost', async (
     if (fetched.topicId !== id || staleCount-- <= 0) return fetched;
     return { ...fetched, bytes: Buffer.alloc(0), nextOffset: 0, highWatermark: 0, lastStableOffset: 0 };
   });
-  assert.deepEqual(await redrive('elected.dead'), [{ origin: 'elected', sent: 1, lost: 0 }]);
+  assert.deepEqual(await redrive('elected.dead'), [{ origin: 'elected', sent: 1, lost: 0, skipped: 0 }]);
   assert.ok(staleCount < 0);
 });
 
@@ -424,7 +424,7 @@ for (const [index, answer] of (['out of range', 'empty', 'unstable'] as const).e
     await send(topic, 'job');
     await send(`${topic}.dead`, null, letterOf(topic, 0, id));
     deposeLeader(t, topic, answer);
-    assert.deepEqual(await redrive(`${topic}.dead`), [{ origin: topic, sent: 1, lost: 0 }]);
+    assert.deepEqual(await redrive(`${topic}.dead`), [{ origin: topic, sent: 1, lost: 0, skipped: 0 }]);
   });
 
   test(`progress applies to a restored topic although a deposed leader answers: ${answer}`, async (t) => {

@@ -58,6 +58,18 @@ export interface Redriven {
   readonly sent: number;
   /** Dead letters whose partition is deleted, or whose original record is, and that contain no copy of it. */
   readonly lost: number;
+  /** Dead letters that are passed over on request. */
+  readonly skipped: number;
+}
+
+/** A sentence for each topic whose letters are passed over on request. */
+export function skipWarnings(redriven: readonly Redriven[]): string[] {
+  return redriven
+    .filter(({ skipped }) => skipped > 0)
+    .map(
+      ({ origin, skipped }) =>
+        `${counted(skipped, 'dead letter')} for ${origin} ${skipped === 1 ? 'is' : 'are'} skipped, and left out by later runs too`,
+    );
 }
 
 /**
@@ -75,6 +87,12 @@ export async function redriveSelections(
   options: RedriveOptions,
   selections: readonly Selection[],
 ): Promise<Redriven[]> {
+  const both = options.skipped?.find((topic) => options.targets?.includes(topic));
+  if (both !== undefined)
+    throw new ExplainedError(
+      ErrorCode.INVALID_REQUEST,
+      `the letters for ${both} cannot be both sent (--to, to=) and skipped (--skip, skip=): choose one`,
+    );
   const redrive = new Redrive(client, options);
   try {
     for (const selection of selections) await redrive.run(selection);
@@ -156,6 +174,8 @@ class Redrive {
     const lost = this.#total('lost');
     const parts = [`sent ${counted(this.#total('sent'), 'record')} back`];
     if (lost > 0) parts.push(`skipped ${counted(lost, 'dead letter')} whose record or partition is gone`);
+    for (const { origin, skipped } of this.counts.values())
+      if (skipped > 0) parts.push(`skipped ${counted(skipped, 'dead letter')} for ${origin} for good`);
     if (!this.hasRefused) return parts.join(', and ');
     return (
       `${parts.join(', ')}, and skipped ${counted(this.#refusedCount, 'dead letter')} that the original topic refuses. ` +
@@ -178,8 +198,7 @@ class Redrive {
     for (const record of eachRecord(visibleRecords(fetched))) {
       last = record;
       const letter = deadLetterOf(record);
-      if (letter === undefined || this.#options.skipped?.includes(letter.origin.topic) === true) continue;
-      if (accepts(letter)) letters.push(letter);
+      if (letter !== undefined && accepts(letter)) letters.push(letter);
     }
     let done: { readonly after: number; readonly mark: string | undefined } | undefined;
     try {
@@ -187,13 +206,16 @@ class Redrive {
       for (let at = 0, count = letters.length; at < letters.length;) {
         const round = letters.slice(at, at + count);
         const budget = { bytes: round.length === 1 ? Number.POSITIVE_INFINITY : ROUND_BYTES };
-        const originals = await originalsOf(this.#client, this.#fetcher, round, budget);
+        const wanted = round.filter((letter) => !this.#isSkipped(letter));
+        const originals = await originalsOf(this.#client, this.#fetcher, wanted, budget);
         if (budget.bytes < 0) {
           count = Math.ceil(round.length / 2);
           continue;
         }
         for (const series of seriesOf(round)) {
-          await this.#sendSeries(fetched.position, series, originals.get(partitionKey(series[0]!.origin)), group);
+          const { origin } = series[0]!;
+          if (this.#isSkipped(series[0]!)) this.#count(origin.topic, { skipped: series.length });
+          else await this.#sendSeries(fetched.position, series, originals.get(partitionKey(origin)), group);
           const { record } = series.at(-1)!;
           done = { after: record.offset + 1, mark: markOf(record) };
         }
@@ -209,6 +231,20 @@ class Redrive {
         await commitOffsets(this.#client, memory, topic, [{ partition, after: done.after, metadata }], this.#member);
       }
     }
+  }
+
+  #isSkipped({ origin }: DeadLetter): boolean {
+    return this.#options.skipped?.includes(origin.topic) === true;
+  }
+
+  #count(origin: string, { sent = 0, lost = 0, skipped = 0 }: Partial<Redriven>): void {
+    const before = this.counts.get(origin) ?? { sent: 0, lost: 0, skipped: 0 };
+    this.counts.set(origin, {
+      origin,
+      sent: before.sent + sent,
+      lost: before.lost + lost,
+      skipped: before.skipped + skipped,
+    });
   }
 
   /** Whoever may write dead letters can name any topic in them, and would use the permissions of this client. */
@@ -240,9 +276,7 @@ class Redrive {
     for (const [{ letterOffset }, reason] of refused)
       this.#firstRefused ??= `offset ${letterOffset} of ${from.topic}-${from.partition}: ${reason}`;
     if (copies > 0) onCopies?.(copies);
-    const before = this.counts.get(origin.topic) ?? { sent: 0, lost: 0 };
-    const sent = before.sent + inputs.length - refused.size;
-    this.counts.set(origin.topic, { origin: origin.topic, sent, lost: before.lost + lost });
+    this.#count(origin.topic, { sent: inputs.length - refused.size, lost });
   }
 }
 

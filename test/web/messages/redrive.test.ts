@@ -8,7 +8,19 @@ import { startWeb, type TestWeb } from '../host/support/web.ts';
 let web: TestWeb;
 before(async () => {
   web = await startWeb([messagesModule], {
-    topics: ['orders', 'payments', 'dead', 'mixed', 'busy', 'namesake', 'forged', 'salaries'],
+    topics: [
+      'orders',
+      'payments',
+      'dead',
+      'mixed',
+      'busy',
+      'namesake',
+      'forged',
+      'stopping',
+      'early',
+      'late',
+      'salaries',
+    ],
   });
 });
 after(() => web[Symbol.asyncDispose]());
@@ -74,7 +86,12 @@ test('the headers of a letter alone choose neither its topic nor its content', a
   await write('forged', { value: Buffer.from('900'), headers: headers('__connect.errors.', origin) });
   assert.match((await redrive()).error, /is gone, differs or may not be read/);
   assert.match((await redrive('?unchecked=true&to=orders')).error, /only its headers say .* to=salaries/);
-  assert.deepEqual((await redrive('?skip=salaries')).effects, []);
+  const both = await web.request('/_api/topics/forged/redrive?to=salaries&skip=salaries', { method: 'POST' });
+  assert.equal(both.status, 400);
+  assert.match(both.body.error, /salaries cannot be both sent .* and skipped/);
+  const warnings = ['1 dead letter for salaries is skipped, and left out by later runs too'];
+  assert.deepEqual(await redrive('?skip=salaries&dryRun=true'), { effects: [], warnings });
+  assert.deepEqual(await redrive('?skip=salaries'), { effects: [], warnings });
 
   await write('forged', { headers: headers('__dlq.errors.', { ...origin, group: 'payroll' }) });
   assert.match((await redrive('?unchecked=true')).error, /only its headers say/);
@@ -154,4 +171,18 @@ test('a redrive is refused if a share group and other letters would share their 
     assert.equal(status, 409);
     assert.match(body.error, /chronik share-group redrive namesake/);
   }
+});
+
+test('a skipped letter stays skipped if the run stops at a later one', async () => {
+  const letter = (topic: string) => ({
+    value: Buffer.from('copy'),
+    headers: headers('__connect.errors.', { topic, partition: '0', offset: '0' }),
+  });
+  for (const topic of ['early', 'late'])
+    await sendRecords(web.services.kafka, { topic, partition: 0 }, [{ value: Buffer.from('original') }]);
+  await sendRecords(web.services.kafka, { topic: 'stopping', partition: 0 }, [letter('early'), letter('late')]);
+  const error = async (query: string) =>
+    (await web.request(`/_api/topics/stopping/redrive${query}`, { method: 'POST' })).body.error;
+  assert.match(await error('?skip=early'), /at offset 1 of .* skipped 1 dead letter for early for good/);
+  assert.match(await error(''), /at offset 1 of/);
 });

@@ -1,4 +1,4 @@
-import { deadLetterTopicOf, type KafkaClient, redriveDeadLetters } from '../../../client/index.ts';
+import { deadLetterTopicOf, type KafkaClient, redriveDeadLetters, skipWarnings } from '../../../client/index.ts';
 import type { GlobalOptions } from '../../connection/session.ts';
 import { withKafka } from '../../connection/with-kafka.ts';
 import { CommandError } from '../../failure.ts';
@@ -37,6 +37,7 @@ export async function redrive(name: string, options: RedriveOptions): Promise<vo
     const sent = redriven.reduce((total, each) => total + each.sent, 0);
     const lost = redriven.reduce((total, each) => total + each.lost, 0);
     const records = `${sent} record${sent === 1 ? '' : 's'}`;
+    for (const warning of skipWarnings(redriven)) note(warning);
     if (copies > 0)
       note(
         `${copies} of the records lack their headers: the originals are gone, and dead letters copy only key and value`,

@@ -60,7 +60,7 @@ Examples:
     .option('--again', 'also those that were sent back before')
     .option('--unchecked', 'also copies whose originals are gone, and may have been aborted')
     .option('--to <topic...>', 'topics that may get letters although the group does not read them')
-    .option('--skip <topic...>', 'topics whose letters are left out, also by later runs')
+    .option('--skip <topic...>', 'topics whose letters this run passes over for good')
     .option('--dry-run', 'only count them')
     .addHelpText(
       'after',

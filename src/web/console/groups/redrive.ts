@@ -1,5 +1,5 @@
 import { HttpError } from '../../../base/index.ts';
-import { deadLetterTopicOf, type Redriven, redriveDeadLetters } from '../../../client/index.ts';
+import { deadLetterTopicOf, type Redriven, redriveDeadLetters, skipWarnings } from '../../../client/index.ts';
 import { type RedriveQuery, redriveOptionsOf, type WebServices } from '../../api/index.ts';
 import { chronikCommand, counted, type Preview } from '../preview.ts';
 
@@ -29,6 +29,7 @@ export async function redriveGroup(
     effects: redriven.filter(({ sent }) => sent > 0).map(sentenceOf),
     warnings: [
       ...(redriven.some(({ sent }) => sent > 0) ? ['Every group that reads these topics gets the records again.'] : []),
+      ...skipWarnings(redriven),
       ...redriven
         .filter(({ lost }) => lost > 0)
         .map(

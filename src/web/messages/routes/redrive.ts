@@ -8,6 +8,7 @@ import {
   type Redriven,
   redriveDeadLetters,
   redriveSelections,
+  skipWarnings,
 } from '../../../client/index.ts';
 import { ErrorCode } from '../../../protocol/index.ts';
 import { disconnectSignal, type RedriveQuery, redriveOptionsOf, redriveQuerySchema } from '../../api/index.ts';
@@ -89,11 +90,14 @@ function describe(redriven: readonly Redriven[]): { readonly effects: string[]; 
   const records = (count: number): string => `${count.toLocaleString('en-US')} record${count === 1 ? '' : 's'}`;
   return {
     effects: redriven.filter(({ sent }) => sent > 0).map(({ origin, sent }) => `${records(sent)} sent to ${origin}`),
-    warnings: redriven
-      .filter(({ lost }) => lost > 0)
-      .map(
-        ({ origin, lost }) =>
-          `${records(lost)} of ${origin} cannot be sent: their partition no longer exists, or the dead letters have no copy and the originals are deleted, or in a topic that has a new id after a restore or a move by a link`,
-      ),
+    warnings: [
+      ...skipWarnings(redriven),
+      ...redriven
+        .filter(({ lost }) => lost > 0)
+        .map(
+          ({ origin, lost }) =>
+            `${records(lost)} of ${origin} cannot be sent: their partition no longer exists, or the dead letters have no copy and the originals are deleted, or in a topic that has a new id after a restore or a move by a link`,
+        ),
+    ],
   };
 }
