@@ -202,3 +202,16 @@ test('rows of empty cells and removed spaces are reported, but empty lines are n
   assert.deepEqual((await read('user, pw\nbob, " two"\n')).values, ['{"user":"bob","pw":" two"}']);
   await assert.rejects(read('a,b\n\n1,2\n\n1,"2\n'), /line 5: a quote is not closed/);
 });
+
+test('trimmed tabs are filled in, unless the row may be broken or cut off', async () => {
+  const { values, warnings } = await read('a\tb\tc\n1\tx\t\n2\ty\n');
+  assert.deepEqual(values, ['{"a":1,"b":"x","c":null}', '{"a":2,"b":"y","c":null}']);
+  assert.equal(warnings, '1 row gets null for missing cells at the end, first in line 3.');
+  for (const text of [
+    'a\tb\tc\n1\tone\ntwo\tz\n',
+    'a\tb\tc\n1\tx\tone\ntwo\n',
+    'a\tb\tc\n1\tx\tz\n2\ty',
+    'a,b,c\n1,x,\n2,y\n',
+  ])
+    await assert.rejects(read(text), /line 3 has \d cells?, but the heading in line 1 has 3/, text);
+});

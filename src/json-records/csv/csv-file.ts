@@ -63,20 +63,35 @@ export async function readCsv(bytes: Buffer, options: CsvOptions): Promise<CsvFi
     named !== 1 && heading.cells.every((name, at) => name.trim() === cells[at]?.trim());
   const isData = (row: Row): boolean =>
     hasHeading ? row.line > heading.line && !repeatsHeading(row) : row.line >= heading.line;
-  const seen: Seen = { count: 0, repeated: 0, keyless: new Lines(), blank: new Lines(), last: heading };
+  const seen: Seen = {
+    count: 0,
+    repeated: 0,
+    keyless: new Lines(),
+    blank: new Lines(),
+    short: new Lines(),
+    last: heading,
+  };
+  // Editors trim tabs at the ends of lines. But two rows that fit into one may be the parts of a cell with a line end.
+  const isTrimmed = ({ cells }: Row): boolean =>
+    separator === '\t' && Math.min(seen.last.cells.length, names.length) + cells.length - 1 > names.length;
   for await (const rows of rowsOf(bytes, layout, (line) => seen.blank.add(line)))
     for (const row of rows) {
       const { line, cells } = row;
       if (line > heading.line && !isData(row)) seen.repeated++;
       if (!isData(row)) continue;
-      if (cells.length < named || cells.findLastIndex(hasContent) >= names.length)
+      const isShort = cells.length < named;
+      if ((isShort && !isTrimmed(row)) || cells.findLastIndex(hasContent) >= names.length)
         throw wrongWidth(row, cells.length > names.length, `${source} has ${names.length}`, separator);
+      if (isShort) seen.short.add(line);
       for (let at = 0; at < columns.length; at++) columns[at]!.see(cells[at] ?? '', line);
       if (keyAt >= 0 && !cells[keyAt]) seen.keyless.add(line);
       seen.count++;
       seen.last = row;
     }
   if (seen.count === 0) throw new HttpError(400, `the file has no rows after its heading in line ${heading.line}`);
+  // Without a line end, the file may be cut off.
+  if (seen.last.cells.length < named && bytes.at(-1) !== 0x0a && bytes.at(-1) !== 0x0d)
+    throw wrongWidth(seen.last, false, `${source} has ${names.length}`, separator);
   const kept = [...columns.entries()].filter(([at, { isEmpty }]) => !isEmpty || hasContent(given[at]!));
   const members = kept.map(([at, column]) => ({
     at,
@@ -110,6 +125,7 @@ interface Seen {
   repeated: number;
   readonly keyless: Lines;
   readonly blank: Lines;
+  readonly short: Lines;
   last: Row;
 }
 
@@ -151,7 +167,7 @@ function warningsOf(
   seen: Seen,
   columns: readonly Column[],
 ): string[] {
-  const { repeated, keyless, blank, last } = seen;
+  const { repeated, keyless, blank, short, last } = seen;
   return [
     titles > 0 &&
       `The heading is in line ${heading.line}. ${counted(titles, 'row')} before it ${titles === 1 ? 'is' : 'are'} left out.`,
@@ -159,6 +175,7 @@ function warningsOf(
       `${counted(repeated, 'row repeats', 'rows repeat')} the heading, and ${repeated === 1 ? 'is' : 'are'} left out.`,
     TOTAL.test(last.cells.find(hasContent)!) && `Line ${last.line} seems to be a total, but becomes a record too.`,
     blank.warning('row is', 'rows are', 'left out, because all cells are empty'),
+    short.warning('row gets', 'rows get', 'null for missing cells at the end'),
     keyless.warning('record gets', 'records get', 'no key, because the cell is empty'),
     isSpaced &&
       `Spaces before cells are removed, because line ${heading.line} has one after each separator. Spaces within quotes stay.`,
