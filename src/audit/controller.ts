@@ -41,11 +41,11 @@ export function auditedController(controller: Controller, metadata: MetadataView
         return [{ kind: 'topic', name: topic.name, action: 'create', values }];
       });
     },
-    deleteTopic(id) {
+    deleteTopic(id, options) {
       const topic = metadata.topicById(id);
       const values = factsOf(topic).map(([name, before]) => withoutSecret({ name, before, after: null }));
       const change: AuditChange = { kind: 'topic', name: topic?.name ?? id, action: 'delete', values };
-      return recorded(controller.deleteTopic(id), () => [change]);
+      return recorded(controller.deleteTopic(id, options), () => [change]);
     },
     createPartitions(name, count, assignments, options) {
       const before = metadata.topic(name)?.partitions.length.toString() ?? null;

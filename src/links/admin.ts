@@ -1,4 +1,4 @@
-import { ZERO_UUID } from '../base/index.ts';
+import { type Uuid, ZERO_UUID } from '../base/index.ts';
 import { ApiError } from '../metadata/index.ts';
 import type { AlterLinkRequest } from '../protocol/generated/alter-link.ts';
 import type { CreateLinkRequest } from '../protocol/generated/create-link.ts';
@@ -153,7 +153,7 @@ export class LinkAdmin {
       };
     });
     // Together, since each may wait for its Iceberg table.
-    await Promise.all(copies.map(({ image }) => this.#services.deleteTopic(image!.id)));
+    await Promise.all(copies.map(({ image }) => this.#deleteCopy(name, image!.id)));
     await this.#store.delete(name);
     logger.info({ link: name, deletedTopics: copies.length }, `deleted the link ${name}`);
     return { deletedTopics: copies.map((topic) => topic.name) };
@@ -166,6 +166,21 @@ export class LinkAdmin {
     return store
       .links()
       .some((link) => link.ending !== 'ended' && anyPattern(link.topicPatterns)(topic) && !isPromoted(link));
+  }
+
+  /** The link takes other actions while a table is written. After a failover, the topic may have records of its own. */
+  #deleteCopy(linkName: string, id: Uuid): Promise<void> {
+    const { controller } = this.#services;
+    return this.#services.aroundDeletion(id, async () => {
+      await controller.catchUp();
+      const topic = this.#store.topics(this.#store.existing(linkName)).find(({ image }) => image?.id === id);
+      if (topic !== undefined && topic.state !== 'paused')
+        throw invalid(
+          `Cannot delete the link ${linkName}: ${topic.name} was resumed or promoted meanwhile, and is kept.`,
+        );
+      // Only the controller can rule out a failover after this check.
+      await controller.deleteTopic(id, { onlyMirror: true });
+    });
   }
 
   /** Checks that every node reaches the source, since any may lead a partition. Returns the source's cluster id. */

@@ -13,8 +13,8 @@ export interface LinkServices {
   readonly nodeId: number;
   readonly metadata: MetadataView;
   readonly controller: Controller;
-  /** Deletes a topic once its Iceberg table has the waiting records. Rejects with ApiError if some are left. */
-  readonly deleteTopic: (topicId: Uuid) => Promise<void>;
+  /** Calls `remove` once the topic's Iceberg table has the waiting records. Rejects with ApiError if some are left. */
+  readonly aroundDeletion: (topicId: Uuid, remove: () => Promise<void>) => Promise<void>;
   readonly calls: ClusterNode['calls'];
   readonly partitions: Pick<ReplicaManager, 'get' | 'waitForRoom'>;
   readonly groups: GroupCoordinator;

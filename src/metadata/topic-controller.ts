@@ -3,6 +3,7 @@ import { type LiveConfig, ResourceType } from '../config/index.ts';
 import { ErrorCode } from '../protocol/index.ts';
 import { assignmentKey, topicKey } from './change-keys.ts';
 import type { MetadataEvent } from './events.ts';
+import { LINK_SOURCE } from './link-names.ts';
 import type { Metadata } from './metadata.ts';
 import { isPlacedByHand, placedByHand } from './placed-by-hand.ts';
 import { planReassignment } from './reassignment-plan.ts';
@@ -129,13 +130,15 @@ export class TopicController implements TopicChanges {
     });
   }
 
-  async deleteTopic(id: Uuid): Promise<void> {
+  async deleteTopic(id: Uuid, { onlyMirror = false } = {}): Promise<void> {
     const name = this.#topicOf(id).name;
     await this.#queue.run(topicKey(name), async () => {
       const topic = this.#topicOf(id);
       if (topic.internal) {
         throw new ApiError(ErrorCode.INVALID_REQUEST, `${topic.name} is an internal topic and cannot be deleted.`);
       }
+      if (onlyMirror && !topic.configs.has(LINK_SOURCE))
+        throw new ApiError(ErrorCode.INVALID_REQUEST, `${name} was promoted meanwhile, so it is not deleted.`);
       const hasStore = this.#config.boolean('remote.log.storage.system.enable');
       // The objects of a topic that is being restored may be the only copy of a lost cluster's records.
       const hasObjects = hasStore && topic.configs.get('remote.source') !== RESTORING;

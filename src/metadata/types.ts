@@ -126,7 +126,8 @@ export interface AlterConfigsOptions {
  */
 export interface Controller {
   createTopic(topic: NewTopic, options: { validateOnly: boolean; internal?: boolean }): Promise<TopicImage>;
-  deleteTopic(id: Uuid): Promise<void>;
+  /** `onlyMirror` refuses a topic that is not, or no longer, the read-only copy of a link. */
+  deleteTopic(id: Uuid, options?: { onlyMirror?: boolean }): Promise<void>;
   createPartitions(
     name: string,
     count: number,

@@ -119,7 +119,9 @@ export class ActiveController {
         return { ...image, configs: [...image.configs] };
       },
     );
-    channel.serve('controller.delete-topic', ({ id }: { id: string }) => topics.deleteTopic(id));
+    channel.serve('controller.delete-topic', ({ id, ...options }: { id: string; onlyMirror?: boolean }) =>
+      topics.deleteTopic(id, options),
+    );
     channel.serve('controller.create-partitions', ({ name, count, assignments, options }: PartitionsRequest) =>
       topics.createPartitions(name, count, assignments, options),
     );

@@ -66,10 +66,10 @@ export class ControllerClient implements Controller {
     return this.#withLeaders(reply.name, request.id);
   }
 
-  async deleteTopic(id: Uuid): Promise<void> {
+  async deleteTopic(id: Uuid, options?: { onlyMirror?: boolean }): Promise<void> {
     const known = this.#options.metadata.topicById(id) !== undefined;
     try {
-      await this.#call('controller.delete-topic', { id });
+      await this.#call('controller.delete-topic', { id, ...options });
     } catch (error) {
       // The topic existed, so an earlier attempt of this request, or another client, has deleted it.
       const isGone = error instanceof ApiError && error.code === ErrorCode.UNKNOWN_TOPIC_ID;

@@ -62,7 +62,7 @@ export async function startServices(
     nodeId,
     metadata,
     controller,
-    deleteTopic: (id) => iceberg.aroundDeletion(id, Number.POSITIVE_INFINITY, () => controller.deleteTopic(id)),
+    aroundDeletion: (id, remove) => iceberg.aroundDeletion(id, Number.POSITIVE_INFINITY, remove),
     calls: node.calls,
     partitions: replicas,
     groups: coordinators.groups,

@@ -47,13 +47,13 @@ export class Epochs {
         const firstHeads = topic.firstHeads ?? (highest && Array(highest.partitions).fill(emptyHead(highest.epoch)));
         return controller.createTopic({ ...topic, firstHeads }, options);
       },
-      deleteTopic: (id) => {
+      deleteTopic: (id, options) => {
         const name = servers()[0]?.parts.node.metadata.topicById(id)?.name;
         if (name !== undefined) {
           this.note(name, servers());
           onDelete(name);
         }
-        return controller.deleteTopic(id);
+        return controller.deleteTopic(id, options);
       },
     };
   }

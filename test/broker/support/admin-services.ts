@@ -74,7 +74,7 @@ export class AdminServices {
       });
     return {
       createTopic: (topic, options) => controller.createTopic(topic, options),
-      deleteTopic: (id) => controller.deleteTopic(id),
+      deleteTopic: (id, options) => controller.deleteTopic(id, options),
       createPartitions: (name, count, assignments, options) =>
         controller.createPartitions(name, count, assignments, options),
       catchUp: async () => void (await this.news()),
