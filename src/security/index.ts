@@ -16,7 +16,7 @@ export { type AccessQuestion, checkAccess, questionProblem } from './acls/acl-ch
 export { type AclPolicy, aclPolicy, superUsersOf } from './acls/acl-policy.ts';
 export { ACL_PRESETS, type AclPreset, presetAcls, schemasWarning } from './acls/acl-presets.ts';
 export { AclSet, UNKNOWN_GROUPS } from './acls/acl-set.ts';
-export { withRespelled } from './acls/earlier-spelling.ts';
+export { hasUnknownAttribute, isEarlierName, mayHaveEarlierName, withRespelled } from './acls/earlier-spelling.ts';
 export { entryName, patternName, readAcls } from './acls/stored-acl.ts';
 export { hostRefusal, knownHostNames } from './host-names.ts';
 export { addressKey } from './ip-network.ts';

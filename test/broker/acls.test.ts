@@ -116,3 +116,45 @@ test('a stored Deny in the spelling of release 0.2 holds for its certificate, un
   await acls.delete([{ ...rule, principal: `User:${name}`, permission: 2 }]);
   assert.equal(mayRead(), true);
 });
+
+test('a Deny in the spelling of release 0.2 holds for any string type, attribute and case, and for no other value', async () => {
+  const cases = [
+    // UTF8String with PrintableString, then T61String, BMPString and IA5String.
+    ['GN=Jürgen,SN=Meier', '2.5.4.42=#0c074ac3bc7267656e,2.5.4.4=#13054d65696572', false],
+    ['GN=Jü,CN=t', '2.5.4.42=#14024afc,CN=t', false],
+    ['GN=Jü,CN=b', '2.5.4.42=#1e04004a00fc,CN=b', false],
+    ['SN=Lee,CN=i', '2.5.4.4=#16034c6565,CN=i', false],
+    ['telephoneNumber=12,CN=p', '2.5.4.20=#13023132,CN=p', false],
+    ['sn=lee,cn=l', '2.5.4.4=#0c034c6565,cn=l', false],
+    ['SN=LEE,CN=U', '2.5.4.4=#0C034C6565,CN=U', false],
+    // A UniversalString, which is not decoded.
+    ['SN=L,CN=r', '2.5.4.4=#1c040000004c,CN=r', false],
+    // What a rule has left of a subject.
+    ['Lee', '#0c034c6565', false],
+    ['O=b', 'O\\=b', false],
+    ['SN=Lee,CN=v', '2.5.4.4=#0c034c656f,CN=v', true],
+    ['SN=Lee,CN=k', '2.5.4.42=#0c034c6565,CN=k', true],
+    ['SN=Lee,CN=c', '2.5.4.4=#0c036c6565,CN=c', true],
+    ['CN=Bob', 'CN=bob', true],
+  ] as const;
+  const broker = await AdminServices.start();
+  const start = () => new ClusterAcls(broker.services, { superUsers: new Set(), allowIfNoAcl: false });
+  const { Read } = AclOperation;
+  const rule = {
+    resourceType: AclResource.Topic,
+    patternType: 3,
+    resourceName: 't',
+    host: '*',
+    operation: Read,
+  } as const;
+  await start().create([
+    { ...rule, principal: 'User:*', permission: 3 },
+    ...cases.map(([name]) => ({ ...rule, principal: `User:${name}`, permission: 2 }) as const),
+  ]);
+  const { authorizer } = start();
+  for (const [, name, mayRead] of cases) {
+    const client = { principal: { type: 'User', name }, host: '::1' } as const;
+    assert.equal(authorizer.allows(client, Read, AclResource.Topic, 't'), mayRead, name);
+  }
+  assert.match(broker.warnings.join('\n'), /^the Deny for User:telephoneNumber=12,CN=p also holds [^\n]*$/);
+});

@@ -3,7 +3,14 @@ import { X509Certificate } from 'node:crypto';
 import { before, test } from 'node:test';
 import { AclOperation, AclResource } from '../../src/api/index.ts';
 import { ConfigError, ServerConfig } from '../../src/config/index.ts';
-import { AclPermission, aclPolicy, certificateOwner, PatternType, withRespelled } from '../../src/security/index.ts';
+import {
+  AclPermission,
+  aclPolicy,
+  certificateOwner,
+  isEarlierName,
+  PatternType,
+  withRespelled,
+} from '../../src/security/index.ts';
 import { createAuthority } from '../../src/security/setup/certificates.ts';
 
 // compat/protocol/access.ts compares names and rules with Apache Kafka. These tests are about what Kafka has no answer to.
@@ -49,13 +56,15 @@ test('an ACL in the spelling of release 0.2 gets a copy in that of Kafka, and no
       assert.deepEqual(spellingsOf(name, permission), [name]);
   }
   assert.deepEqual(spellingsOf('a#b', AclPermission.Allow), ['a#b']);
-  assert.deepEqual(spellingsOf('a#b', AclPermission.Deny), ['a#b', String.raw`a\#b`]);
+  assert.ok(isEarlierName('a#b', String.raw`a\#b`));
+  for (const [earlier, current] of SPELLINGS)
+    assert.ok(earlier === current || isEarlierName(earlier, current), earlier);
 });
 
 test('a certificate has one name, and settings for the spelling of release 0.2 are refused', () => {
   assert.deepEqual(certificateOwner('DEFAULT')(certificate), { type: 'User', name: String.raw`CN=Acme\, Inc.` });
   assert.match(String(certificateOwner('RULE:^OU=(.*)$/$1/')(certificate)), /^no rule .* matches its certificate/);
-  for (const pattern of [String.raw`^CN=(\w+)\\\\\\, Inc.$`, '^emailAddress=([^,]*),.*$'])
+  for (const pattern of [String.raw`^CN=(\w+)\\\\\\, Inc.$`, '^emailAddress=([^,]*),.*$', '^telephoneNumber=(.*)$'])
     assert.throws(() => certificateOwner(`RULE:${pattern}/$1/,DEFAULT`), /release 0\.2/);
   const settings = new Map([
     ['authorizer.class.name', 'org.apache.kafka.metadata.authorizer.StandardAuthorizer'],

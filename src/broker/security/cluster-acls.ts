@@ -4,10 +4,12 @@ import { type Controller, type MetadataView, PrivateResource, PrivateStore } fro
 import {
   AclAuthorizer,
   type AclFilter,
+  AclPermission,
   type AclPolicy,
   type AclRule,
   AclSet,
   entryName,
+  hasUnknownAttribute,
   isAclHost,
   matchesFilter,
   patternName,
@@ -58,6 +60,7 @@ export class ClusterAcls {
     };
     this.#readAll();
     this.#warnOfHosts();
+    this.#warnOfAttributes();
     this.#stopListening = metadata.onChange((change) => {
       if (change.kind === 'replaced') this.#readAll();
       else if (change.kind === 'configs-changed' && change.resourceType === PrivateResource.Acl) {
@@ -113,6 +116,15 @@ export class ClusterAcls {
     if (hosts.size === 0) return;
     const message = `ACLs for ${[...hosts].join(', ')} have no effect: replace these hosts by IP addresses or networks`;
     this.#services.logger.warn({}, message);
+  }
+
+  #warnOfAttributes(): void {
+    const denied = [...this.#patterns.values()].flat().filter(({ permission }) => permission === AclPermission.Deny);
+    for (const principal of new Set(denied.map((acl) => acl.principal))) {
+      if (!principal.startsWith('User:') || !hasUnknownAttribute(principal.slice('User:'.length))) continue;
+      const message = `the Deny for ${principal} also holds for certificates that have the same value in another attribute: write it in Java's spelling (docs/tls.md)`;
+      this.#services.logger.warn({ principal }, message);
+    }
   }
 
   #readAll(): void {

@@ -1,7 +1,9 @@
 import { AclOperation, type AclResource } from '../../api/index.ts';
 import { type IpNetwork, isInNetwork, readIpNetwork } from '../ip-network.ts';
 import { AclPermission, type AclRule, aclKey, PatternType, WILDCARD } from './acl.ts';
+import { isEarlierName } from './earlier-spelling.ts';
 
+const USER = 'User:';
 const EVERYONE = 'User:*';
 /** Stands for the groups of a user whose provider has not sent them. The Deny rules of all groups apply to it. */
 export const UNKNOWN_GROUPS = '(unknown)';
@@ -146,9 +148,14 @@ function count(counts: Map<number, number>, key: number, change: number): void {
 
 function isAbout(rule: Entry, { principal, groups, host, address }: ParsedRequest): boolean {
   const isNamed = rule.principal === principal || rule.principal === EVERYONE;
-  if (!isNamed && !isAboutGroups(rule, groups)) return false;
+  if (!isNamed && !isAboutGroups(rule, groups) && !deniesEarlierName(rule, principal)) return false;
   if (rule.host === WILDCARD || rule.host === host) return true;
   return address !== undefined && rule.network !== undefined && isInNetwork(address, rule.network);
+}
+
+function deniesEarlierName({ principal, permission }: Entry, asking: string): boolean {
+  if (permission !== AclPermission.Deny || !principal.startsWith(USER) || !asking.startsWith(USER)) return false;
+  return isEarlierName(principal.slice(USER.length), asking.slice(USER.length));
 }
 
 function isAboutGroups({ principal, permission }: Entry, groups: readonly string[] = []): boolean {

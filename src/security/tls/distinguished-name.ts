@@ -45,7 +45,7 @@ export function escapedValue(text: string): string {
     .replaceAll(/^[ \r]+|[ \r]+$/g, (blanks) => blanks.replaceAll(/[ \r]/g, '\\$&'));
 }
 
-function textOf({ tag, content }: DerElement): string | undefined {
+export function textOf({ tag, content }: Pick<DerElement, 'tag' | 'content'>): string | undefined {
   if (tag === BMP_STRING) return new TextDecoder('utf-16be').decode(content);
   return BYTE_STRINGS.has(tag) ? content.toString(isUtf8(content) ? 'utf8' : 'latin1') : undefined;
 }
