@@ -101,3 +101,16 @@ test('partitions count for the quota of changes, and clients that know the error
   assert.equal(deleted.responses[0]!.errorCode, ErrorCode.NONE);
   assert.ok(pauseMs() > before + 5_000, 'a topic counts with all its partitions');
 });
+
+test('a quota in the spelling of release 0.2 holds for its certificate, unless one in that of Kafka replaces it', async () => {
+  const { clientQuotas } = (await AdminServices.start()).services;
+  const name = '2.5.4.4=#13034c6565,CN=a';
+  const context = { ...requestContext(ApiKey.Fetch, 12), principal: { type: 'User', name } };
+  const limit = async (user: string, rate: number): Promise<number> => {
+    await clientQuotas.change({ user }, new Map([['consumer_byte_rate', rate]]), false);
+    return clientQuotas.fetchBytesMax(context);
+  };
+  assert.equal(await limit('SN=Leo,CN=a', 1), Number.POSITIVE_INFINITY);
+  assert.equal(await limit('SN=Lee,CN=a', 2), 20);
+  assert.equal(await limit(name, 3), 30);
+});

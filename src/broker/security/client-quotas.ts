@@ -2,7 +2,16 @@ import type { RequestContext } from '../../api/index.ts';
 import { TokenBucket } from '../../base/index.ts';
 import { type Controller, type MetadataView, PrivateResource, PrivateStore } from '../../metadata/index.ts';
 import { ApiKey, ErrorCode, type FetchResponseInput, type RecordsInput } from '../../protocol/index.ts';
-import { addressKey, entitiesOf, entityName, type QuotaEntity, QuotaKey, readEntity } from '../../security/index.ts';
+import {
+  addressKey,
+  entitiesOf,
+  entityName,
+  isEarlierName,
+  mayHaveEarlierName,
+  type QuotaEntity,
+  QuotaKey,
+  readEntity,
+} from '../../security/index.ts';
 import type { Quotas } from '../requests/quotas.ts';
 import { LoopQuotas, type LoopServices, type QuotaUse, REPORT_INTERVAL_MS } from './loop-quotas.ts';
 
@@ -50,6 +59,8 @@ export class ClientQuotas implements Quotas {
   readonly #counters = new Map<string, TokenBucket>();
   /** Connections per second, by the key of the address. */
   readonly #addressRates = new Map<string, number>();
+  /** By user: the names in the spelling of release 0.2 under which it has quotas. */
+  readonly #earlierNames = new Map<string, readonly string[]>();
   readonly #loops: LoopQuotas;
   readonly #stopListening: () => void;
   measuresTime = false;
@@ -169,11 +180,22 @@ export class ClientQuotas implements Quotas {
   /** The quota that applies to the client; undefined without one. */
   #quotaOf({ principal: { name }, clientId }: RequestContext, key: QuotaKey): Quota | undefined {
     if (this.#quotas.size === 0) return undefined;
+    const earlierNames = this.#earlierNames.get(name) ?? this.#findEarlierNames(name);
     for (const { entity, counter } of entitiesOf(name, clientId)) {
-      const rate = this.#quotas.get(entityName(entity))?.get(key);
+      let rate = this.#quotas.get(entityName(entity))?.get(key);
+      if (entity.user === name)
+        for (const user of earlierNames) rate ??= this.#quotas.get(entityName({ ...entity, user }))?.get(key);
       if (rate !== undefined) return { counter: `${key}\0${counter}`, key, rate };
     }
     return undefined;
+  }
+
+  #findEarlierNames(name: string): readonly string[] {
+    const users = mayHaveEarlierName(name) ? [...this.all()].flatMap(({ entity }) => entity.user ?? []) : [];
+    const names = users.filter((user) => isEarlierName(user, name));
+    if (this.#earlierNames.size >= COUNTERS_MAX) this.#earlierNames.clear();
+    this.#earlierNames.set(name, names);
+    return names;
   }
 
   #limit({ counter, rate, key }: Quota): TokenBucket {
@@ -194,6 +216,7 @@ export class ClientQuotas implements Quotas {
   }
 
   #read(name: string): void {
+    this.#earlierNames.clear();
     const values = this.#store.texts(name);
     if (values.size === 0) this.#quotas.delete(name);
     else this.#quotas.set(name, new Map([...values].map(([key, value]) => [key, Number(value)])));
