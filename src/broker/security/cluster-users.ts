@@ -43,7 +43,7 @@ export class ClusterUsers {
   }
 
   names(): string[] {
-    return this.#store.names().filter((name) => name !== COMMON);
+    return this.#store.names().filter((name) => this.#passwords(name).length > 0);
   }
 
   credential(user: string, mechanism: ScramName): ScramCredential | undefined {
@@ -76,6 +76,13 @@ export class ClusterUsers {
     return prepared?.salt.equals(plain.salt) ? [plain, prepared] : [plain];
   }
 
+  /** A node of an earlier release deletes a SCRAM-SHA-256 credential without the prepared one. */
+  #passwords(user: string): string[] {
+    if (user === COMMON) return [];
+    const texts = this.#store.texts(user);
+    return [...texts].filter(([key]) => key !== PREPARED || texts.has('SCRAM-SHA-256')).map(([, text]) => text);
+  }
+
   /** Adds the credential of a password after SASLprep. Rejects with ApiError. */
   async setPrepared(user: string, credential: ScramCredential): Promise<void> {
     const plain = this.credential(user, 'SCRAM-SHA-256');
@@ -104,13 +111,13 @@ export class ClusterUsers {
 
   /** Whether the cluster, or a JAAS entry of this node, has a password for `user`. */
   hasPassword(user: string): boolean {
-    const isStored = user !== COMMON && this.#store.texts(user).size > 0;
+    const isStored = this.#passwords(user).length > 0;
     return isStored || [...this.#configured.values()].some((passwords) => passwords.has(user));
   }
 
   /** A secret text that changes with each password that `user` has on a listener. Undefined if there is none. */
   passwordsOf(user: string, listener: string): string | undefined {
-    const stored = user === COMMON ? [] : [...this.#store.texts(user).values()];
+    const stored = this.#passwords(user);
     const configured = this.#configured.get(listener)?.get(user);
     return stored.length === 0 && configured === undefined ? undefined : JSON.stringify([configured, stored.sort()]);
   }
