@@ -16,6 +16,7 @@ import { checkedRecords, openInput, type ProduceInput } from '../records/produce
 import type { CodingOptions, RecordEncoder } from '../records/record-coding.ts';
 import { INPUT_FORMATS, type InputFormat, type InputOptions, type InputRecord } from '../records/record-input.ts';
 import { type Destination, RecordSender, type SendBatch } from '../records/record-sender.ts';
+import { schemaNote } from '../records/schema-note.ts';
 import { checkEncoding } from '../records/text-input.ts';
 
 /** How long a batch is sent again, like Kafka's delivery.timeout.ms. */
@@ -137,11 +138,22 @@ async function produce(topic: string, options: ProduceOptions, standardInput: Re
   for (const text of csv === undefined ? [] : [...csv.notes, ...csv.warnings]) note(text);
   // CSV is in memory now, so it can be read again as a file can.
   const source: ProduceInput = csv === undefined ? input : { kind: 'file', open: () => Readable.from([]) };
-  const sent = await withKafka(options, (client) =>
-    produceAll(client, topic, options, source, { ...inputOptions, csv }),
-  );
+  const sent = await withKafka(options, async (client) => {
+    const warning = hasPlainValues(options, inputOptions) ? await schemaNote(client, topic, options) : undefined;
+    if (warning !== undefined) note(warning);
+    return produceAll(client, topic, options, source, { ...inputOptions, csv });
+  });
   if (options.output === 'json') printJson({ topic, sent });
   else note(`sent ${sent} record${sent === 1 ? '' : 's'} to ${topic}`);
+}
+
+/** Bytes, and what consume has written, may be encoded already. */
+function hasPlainValues(
+  { valueFormat, valueSchema, valueType }: ProduceOptions,
+  { format, encoding }: InputOptions,
+): boolean {
+  const isText = ['value', 'csv', 'array'].includes(format) && !['hex', 'base64', 'binary'].includes(encoding);
+  return isText && (valueFormat ?? valueSchema ?? valueType) === undefined;
 }
 
 async function encodingOptions(

@@ -50,6 +50,7 @@ export async function consoleAddress(
   { tls }: ConnectionSecurity = {},
   purpose: string,
   option: string,
+  deadline?: AbortSignal,
 ): Promise<string> {
   const { brokers } = await client.metadata([]);
   const reasons = new Set<string>();
@@ -60,7 +61,7 @@ export async function consoleAddress(
     for (const scheme of port <= 0 ? [] : tls === undefined ? ['http'] : ['https', 'http']) {
       const url = `${scheme}://${formatAddress(broker.host, port)}`;
       try {
-        const signal = AbortSignal.timeout(START_MS_MAX);
+        const signal = deadline ?? AbortSignal.timeout(START_MS_MAX);
         await (await askNode(`${url}/health`, tls === undefined ? {} : { tls }, { signal })).body?.cancel();
         return url;
       } catch (error) {

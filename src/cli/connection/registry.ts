@@ -28,14 +28,17 @@ export class RegistryRefusal extends CommandError {
 /** A client for a schema registry with Confluent's API. Discovers the URL at the first request. */
 export class Registry {
   readonly #options: RegistryOptions;
+  readonly #deadline: AbortSignal | undefined;
   #access: RegistryAccess | undefined;
   #url: Promise<string> | undefined;
 
-  constructor(options: RegistryOptions) {
+  /** `deadline` replaces the timeouts of all requests. */
+  constructor(options: RegistryOptions, deadline?: AbortSignal) {
     const { schemaRegistry: url } = options;
     if (url !== undefined && !/^https?:$/.test(URL.parse(url)?.protocol ?? ''))
       throw new UsageError('--schema-registry must be an address such as http://localhost:11092');
     this.#options = options;
+    this.#deadline = deadline;
   }
 
   /** Sends a request, and resolves with the JSON of the response. Throws CommandError. */
@@ -46,7 +49,7 @@ export class Registry {
     this.#url ??=
       access.url === undefined
         ? withKafka(options, (client) =>
-            consoleAddress(client, options.security, 'the schema registry', '--schema-registry'),
+            consoleAddress(client, options.security, 'the schema registry', '--schema-registry', this.#deadline),
           )
         : Promise.resolve(access.url.replace(/\/+$/, ''));
     const url = await this.#url;
@@ -55,7 +58,8 @@ export class Registry {
     // Credentials in the URL take precedence.
     const security: ConnectionSecurity =
       username === '' && login !== undefined ? { ...withoutLogin, login } : withoutLogin;
-    const response = await askNode(url + path, security, { ...request, signal: AbortSignal.timeout(ANSWER_MS_MAX) });
+    const signal = this.#deadline ?? AbortSignal.timeout(ANSWER_MS_MAX);
+    const response = await askNode(url + path, security, { ...request, signal });
     const unavailable = await whyUnavailable(url, response);
     if (unavailable !== undefined) throw new RegistryRefusal(unavailable, response.status, undefined);
     const body = await response.json().catch(() => undefined);

@@ -151,3 +151,22 @@ test('the registry and SQL report the reason of a node whose web process is stil
     assert.match(stderr, /is unavailable; try again\. The console is still starting\./);
   }
 });
+
+test('produce says when plain values go into a topic that has a schema', async () => {
+  await output('schema register empty-value', order());
+  await withFolder(async (folder) => {
+    const file = join(folder, 'client.properties');
+    await writeFile(file, `schema.registry.url=${web.url}\n`);
+    const notes = async (line: string, input: string): Promise<string> => {
+      const { code, stderr } = await chronik(`produce ${line} --command-config ${file}`, input);
+      assert.equal(code, 0, stderr);
+      return stderr;
+    };
+    assert.match(await notes('empty', '{"id":1}\n'), /without the schema empty-value.*--value-format schema/);
+    assert.match(await notes('empty --csv', 'id\n1\n'), /without the schema empty-value/);
+    assert.doesNotMatch(await notes('empty --value-format schema', '{"id":1}\n'), /without the schema/);
+    assert.doesNotMatch(await notes('schemaless', '{"id":1}\n'), /without the schema/);
+    await writeFile(file, `schema.registry.url=${web.url}/nothing\n`);
+    assert.match(await notes('empty', '{"id":1}\n'), /^sent 1 record to empty\n$/m);
+  });
+});
