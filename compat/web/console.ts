@@ -28,6 +28,7 @@ import { links } from './console/checks/links.ts';
 import { meaning } from './console/checks/meaning.ts';
 import { messages } from './console/checks/messages.ts';
 import { offsets } from './console/checks/offsets.ts';
+import { otherSites } from './console/checks/other-sites.ts';
 import { pages } from './console/checks/pages.ts';
 import { queries } from './console/checks/queries.ts';
 import { roles } from './console/checks/roles.ts';
@@ -62,6 +63,7 @@ const checks: Readonly<Record<string, Check>> = {
   'first-view': firstView,
   search,
   queries,
+  'other-sites': otherSites,
   'hit-table': hitTable,
   meaning,
   keys,

@@ -6,17 +6,21 @@ export interface Place {
   readonly query: URLSearchParams;
   /** Identifies the entry in the browser's history. */
   readonly entry: number;
+  /** Another site may have chosen the address, so a query in it waits until the user submits it. */
+  readonly isHeld: boolean;
 }
 
 export type Query = Readonly<Record<string, string | number | boolean | null | undefined>>;
 
-function read(): Place {
+/** The entry is negative for a held place, so that reloads and Back keep it held. */
+function read(isOwn = true): Place {
   const [path = '', query = ''] = location.hash.replace(/^#\/?/, '').split('?', 2);
-  if (typeof history.state !== 'number') history.replaceState(Math.random(), '');
+  if (typeof history.state !== 'number') history.replaceState(Math.random() - (isOwn || query === '' ? 0 : 1), '');
   return {
     path: path.split('/').filter(Boolean).map(decoded),
     query: new URLSearchParams(query),
     entry: history.state,
+    isHeld: history.state < 0,
   };
 }
 
@@ -28,10 +32,19 @@ function decoded(text: string): string {
   }
 }
 
+/** Another site can hide its referrer, so only the server can tell that the user has entered the address. */
+function isOpenedByUser(): boolean {
+  const [page] = performance.getEntriesByType('navigation') as PerformanceNavigationTiming[];
+  return page?.serverTiming?.some(({ name }) => name === 'entered') || document.referrer.startsWith(`${origin}/`);
+}
+
 /** The current location. It determines everything that a view shows, so that URLs can be shared. */
-export const place = signal<Place>(read());
+export const place = signal<Place>(read(isOpenedByUser()));
+let clickedLink: string | undefined;
+addEventListener('click', ({ target }) => (clickedLink = (target as Element).closest('a')?.href), { capture: true });
 addEventListener('popstate', () => {
-  place.value = read();
+  // Only in a secure context does the opener policy keep other windows from changing the address.
+  place.value = read(isSecureContext || location.href === clickedLink);
 });
 
 /** The URL of a view, for links. Omits empty parameters. */
@@ -55,13 +68,14 @@ export function setQuery(changes: Query): void {
 }
 
 /** Changes parts of the query as a step that Back undoes: for a tab, and for whatever chooses the rows. */
-export function pushQuery(changes: Query): void {
-  push(hrefWith(changes));
+export function pushQuery(changes: Query, isHeld = place.value.isHeld): void {
+  push(hrefWith(changes), isHeld);
 }
 
-function push(address: string): void {
+function push(address: string, isHeld = false): void {
   if (address !== hrefWith({})) history.pushState(null, '', address);
-  place.value = read();
+  else if (isHeld !== place.value.isHeld) history.replaceState(null, '');
+  place.value = read(!isHeld);
 }
 
 function hrefWith(changes: Query): string {

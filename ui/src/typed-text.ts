@@ -22,6 +22,6 @@ export function typedText(name: string, submitted: string): readonly [text: stri
 export function submitQuery(changes: Query): void {
   const { entry } = place.value;
   drafts.value = new Map([...drafts.value].filter(([each]) => each !== entry));
-  pushQuery(changes);
+  pushQuery(changes, false);
   if (place.value.entry === entry) refresh();
 }

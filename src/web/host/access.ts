@@ -57,6 +57,11 @@ function isFromOtherSite(headers: IncomingHttpHeaders): boolean {
   return headers.origin !== undefined && !isOwn(headers.origin, headers);
 }
 
+/** Whether the user has typed or pasted the address, or chosen a bookmark. Unknown, and so false, over plain HTTP. */
+export function isEntered(headers: IncomingHttpHeaders): boolean {
+  return headers['sec-fetch-site'] === 'none' && !isFromOtherSite(headers);
+}
+
 /** Over plain HTTP, a GET from a frame or image of another site looks like an address that the user has typed. */
 function hidesItsSite(headers: IncomingHttpHeaders): boolean {
   if (!isPersonsBrowser(headers) || headers['sec-fetch-site'] !== undefined) return false;

@@ -2,6 +2,7 @@ import { readdir, readFile } from 'node:fs/promises';
 import { extname } from 'node:path';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { packageFolder } from '../../base/index.ts';
+import { isEntered } from './access.ts';
 
 const TYPES: Readonly<Record<string, string>> = {
   '.html': 'text/html; charset=utf-8',
@@ -52,6 +53,8 @@ export class Assets {
       'cross-origin-opener-policy': 'same-origin',
       // Over plain HTTP, only Referer shows that a download was started by this page.
       'referrer-policy': 'same-origin',
+      // The page can read this header. Without it, a query in the address waits for the user.
+      ...(isEntered(request.headers) && { 'server-timing': 'entered' }),
       'x-content-type-options': 'nosniff',
     };
     return send(request, reply.headers(headers), page);

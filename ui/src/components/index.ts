@@ -11,7 +11,7 @@ export { Hint } from './hint.tsx';
 export { Menu } from './menu.tsx';
 export { isMissing, Missing } from './missing.tsx';
 export { Breakable, Name } from './name.tsx';
-export { Empty, ErrorNotice, Notice } from './notice.tsx';
+export { Empty, ErrorNotice, HeldQuery, Notice } from './notice.tsx';
 export { Page, Section, Stats } from './page.tsx';
 export { PageLink } from './page-link.tsx';
 export { useRedriveOptions } from './redrive-options.tsx';

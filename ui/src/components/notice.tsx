@@ -36,3 +36,8 @@ export function ErrorNotice({
 export function Empty({ children }: { children: ComponentChildren }) {
   return <div class="empty">{children}</div>;
 }
+
+/** Shown instead of the result of a held place. */
+export function HeldQuery() {
+  return <Notice>This link may come from another website, so its query has not run. Check it, then submit it.</Notice>;
+}

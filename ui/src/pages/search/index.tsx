@@ -6,6 +6,7 @@ import {
   Empty,
   ErrorNotice,
   Field,
+  HeldQuery,
   Page,
   Select,
   Timestamp,
@@ -92,7 +93,7 @@ function withTopics(topics: string): Record<string, string | null> {
 }
 
 export default function SearchPage() {
-  const { query } = place.value;
+  const { query, isHeld } = place.value;
   const topics = query.get('topics') ?? '';
   const [text, setText] = typedText('q', query.get('q') ?? '');
   const isByMeaning = query.has('meaning');
@@ -103,8 +104,10 @@ export default function SearchPage() {
 
   const zone = zoneName.value;
   const body = useMemo(() => bodyOf(query, zone), [query.toString(), zone]);
-  const search = useSearch(topics, body === undefined ? undefined : JSON.stringify({ ...body, ...facetsIn(zone) }));
-  const { answer, error, isRunning, stop } = search;
+  const { answer, error, isRunning, stop } = useSearch(
+    topics,
+    body === undefined || isHeld ? undefined : JSON.stringify({ ...body, ...facetsIn(zone) }),
+  );
   // Each control also applies the typed texts, so that the results are what the whole form says.
   const submit = (changes: Query = {}): void =>
     submitQuery({
@@ -120,6 +123,7 @@ export default function SearchPage() {
   const isRefused = error instanceof RequestError && error.status === 400;
   const from = query.get('from') ?? '';
   const isZoomed = /^\d+$/.test(from);
+  const Instead = body === undefined ? Hints : HeldQuery;
 
   return (
     <Page title="Search">
@@ -166,8 +170,8 @@ export default function SearchPage() {
           <FixButton text={query.get('q') ?? ''} onFix={(q) => pushQuery({ q })} />
         </ErrorNotice>
       )}
-      {body === undefined ? (
-        <Hints />
+      {body === undefined || isHeld ? (
+        <Instead />
       ) : (
         error === undefined && (
           <>

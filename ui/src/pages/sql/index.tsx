@@ -1,5 +1,5 @@
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
-import { Button, Notice, Page } from '../../components/index.ts';
+import { Button, HeldQuery, Notice, Page } from '../../components/index.ts';
 import { formatBytes, formatCount } from '../../format.ts';
 import { useSettled } from '../../load.ts';
 import { place, pushQuery } from '../../navigation.ts';
@@ -15,12 +15,13 @@ import { columnsOf, forgetColumns, loadColumns, useTables } from './tables.ts';
 
 /** The SQL page. The URL parameter `q` holds the query whose result is shown. */
 export default function Sql() {
+  const { isHeld } = place.value;
   const asked = place.value.query.get('q') ?? '';
   const [text, setText] = typedText('q', asked);
   const allowsPartial = place.value.query.has('partial');
   const [dialog, setDialog] = useState<'save' | 'queries'>();
   const field = useRef<HTMLTextAreaElement>(null);
-  const { run, isRunning, stop } = useRun(asked, allowsPartial);
+  const { run, isRunning, stop } = useRun(isHeld ? '' : asked, allowsPartial);
   const listed = useTables('').tables;
   const tables = useMemo(() => listed?.map(({ name }) => name) ?? [], [listed]);
   useEffect(forgetColumns, []);
@@ -65,7 +66,7 @@ export default function Sql() {
               <span class="hint">The result is that of the query before your changes.</span>
             )}
           </div>
-          {asked.trim() === '' && <ExampleList onChoose={choose} />}
+          {asked.trim() === '' ? <ExampleList onChoose={choose} /> : isHeld && <HeldQuery />}
           {run?.isStopped === true && <Notice>Stopped. These are the rows until then.</Notice>}
           {run?.problem !== undefined && (
             <Mistake

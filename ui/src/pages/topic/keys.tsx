@@ -1,4 +1,13 @@
-import { type AnswerNotes, Button, Caveats, Empty, ErrorNotice, Field, Notice } from '../../components/index.ts';
+import {
+  type AnswerNotes,
+  Button,
+  Caveats,
+  Empty,
+  ErrorNotice,
+  Field,
+  HeldQuery,
+  Notice,
+} from '../../components/index.ts';
 import { useLoad } from '../../load.ts';
 import { place, setQuery } from '../../navigation.ts';
 import { withQuery } from '../../request.ts';
@@ -36,6 +45,8 @@ export function Keys({ topic }: { topic: string }) {
       </form>
       {key === null ? (
         <Empty>Enter a key to see its current value and its history.</Empty>
+      ) : place.value.isHeld ? (
+        <HeldQuery />
       ) : (
         <KeyHistory key={key} topic={topic} asked={key} />
       )}

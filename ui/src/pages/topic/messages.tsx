@@ -1,7 +1,7 @@
 import { useCallback, useEffect, useState } from 'preact/hooks';
-import { Button, Caveats, Empty, ErrorNotice, Notice } from '../../components/index.ts';
+import { Button, Caveats, Empty, ErrorNotice, HeldQuery, Notice } from '../../components/index.ts';
 import { refresh } from '../../load.ts';
-import { setQuery } from '../../navigation.ts';
+import { place, setQuery } from '../../navigation.ts';
 import { FixButton } from '../../query/fix-button.tsx';
 import { isLikelyText, kindOf } from '../../query/syntax.ts';
 import { RequestError } from '../../request.ts';
@@ -25,15 +25,17 @@ import { changeView, find, findOf, isFiltered, readOpen, readView, startKind, ty
 type Open = 'columns' | 'import' | 'export' | 'redrive' | Draft | undefined;
 
 /** Records of a topic: read, followed, searched and sent. */
-export function Messages({
-  topic,
-  takesWrites,
-  isSearchable,
-}: {
-  topic: string;
-  takesWrites: boolean;
-  isSearchable: boolean;
-}) {
+export function Messages({ isSearchable, ...props }: { topic: string; takesWrites: boolean; isSearchable: boolean }) {
+  const view = readView();
+  return (
+    <>
+      <Toolbar view={view} isSearchable={isSearchable} />
+      {place.value.isHeld && isFiltered(view) ? <HeldQuery /> : <Records {...props} />}
+    </>
+  );
+}
+
+function Records({ topic, takesWrites }: { topic: string; takesWrites: boolean }) {
   const view = readView();
   const isLive = startKind(view.start) === 'live';
   const isSearch = isFiltered(view);
@@ -65,7 +67,6 @@ export function Messages({
   };
   return (
     <>
-      <Toolbar view={view} isSearchable={isSearchable} />
       <Caveats of={caveats} onFix={({ text, kind }) => find(text, kind)} />
       <div class="messages-line">
         {isLive ? (
@@ -152,8 +153,8 @@ export function Messages({
           topic={topic}
           draft={dialog}
           onClose={() => setDialog(undefined)}
-          onSent={(place) => {
-            if (place !== undefined) setQuery(place);
+          onSent={(sent) => {
+            if (sent !== undefined) setQuery(sent);
             refresh();
           }}
         />
