@@ -28,8 +28,11 @@ export class CostCheck {
   private readonly traffic = new WeakMap<ReplicaManager, Traffic>();
   /** What a start has replayed is limited by the write-ahead log instead. */
   private readonly replayedTo = new WeakMap<RaftPartition, Index>();
-  /** The entries that coordinators have appended while the data disk hung. Unlike producers, they do not wait for memory. */
-  private readonly unpaced = new WeakMap<RaftPartition, Set<Index>>();
+  /**
+   * The entries that coordinators have appended while the data disk hung. Unlike producers, they do not wait for memory.
+   * Each has its term, so that one which replaces it after a truncation counts as usual.
+   */
+  private readonly unpaced = new WeakMap<RaftPartition, Map<Index, number>>();
   private readonly seenTo = new WeakMap<RaftPartition, Index>();
   private readonly ledTerms = new WeakMap<RaftPartition, number>();
   private looks = 0;
@@ -54,7 +57,7 @@ export class CostCheck {
         if (!countsMemory) continue;
         for (const entry of this.heldEntries(replica)) {
           largestBytes = Math.max(largestBytes, chargeOf([entry]));
-          if (unpaced?.has(entry.index) === true) unpacedBytes += entry.data.length;
+          if (unpaced?.get(entry.index) === entry.term) unpacedBytes += chargeOf([entry]);
           else heldBytes += chargeOf([entry]);
         }
       }
@@ -75,15 +78,16 @@ export class CostCheck {
     }
   }
 
-  private noteUnpaced(replica: RaftPartition, isDataHung: boolean): ReadonlySet<Index> | undefined {
+  private noteUnpaced(replica: RaftPartition, isDataHung: boolean): ReadonlyMap<Index, number> | undefined {
     if (!COORDINATED.includes(replica.topic)) return undefined;
     const { lastIndex } = replica.log;
-    const unpaced = this.unpaced.getOrInsertComputed(replica, () => new Set());
+    const unpaced = this.unpaced.getOrInsertComputed(replica, () => new Map());
     if (replica.isLeader) this.ledTerms.set(replica, replica.group.term);
+    const term = this.ledTerms.get(replica);
     // By term, since the node may have handed over after it appended an entry, and before this look.
-    if (isDataHung)
+    if (isDataHung && term !== undefined)
       for (let index = (this.seenTo.get(replica) ?? lastIndex) + 1; index <= lastIndex; index++)
-        if (replica.log.termAt(index) === this.ledTerms.get(replica)) unpaced.add(index);
+        if (replica.log.termAt(index) === term) unpaced.set(index, term);
     this.seenTo.set(replica, lastIndex);
     return unpaced;
   }
