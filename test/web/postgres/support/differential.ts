@@ -108,8 +108,9 @@ class Generator {
     const [, ...special] = SPECIAL_TEXTS.find(([names]) => names.test(name)) ?? [];
     const all = parameters.flatMap((each) => (each.startsWith('...') ? [each.slice(3), each.slice(3)] : each));
     const texts = all.map((parameter, at) => {
-      // JSON has other spaces, and so another text.
-      const any = name.includes('json') ? TYPES : SCALARS.filter((type) => type !== 'json');
+      // The zeros at the end of a numeric would make another key, and JSON has other spaces in its text.
+      const keys = name.endsWith('object_agg') && at === 0 ? ['text', 'int8', 'float4', 'timestamptz'] : TYPES;
+      const any = name.includes('json') ? keys : SCALARS.filter((type) => type !== 'json');
       const type = /^(any|scalar)$/.test(parameter) ? this.#pick(any) : plainType(parameter).replace(/^T\b/, common);
       const own =
         name === 'to_char' && /^(int|num|float)/.test(all[0]!) ? [undefined, NUMBER_FORMATS][at] : special[at];

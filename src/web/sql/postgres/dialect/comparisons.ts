@@ -63,7 +63,9 @@ export function compared(operator: string, left: Value, right: Value, casts: Cas
 export function among(value: Value, items: readonly Value[], casts: Casts): string {
   if (value.forms?.fields !== undefined)
     return `(${items.map((item) => compared('=', value, item, casts)).join(' or ')})`;
-  const [first, ...rest] = comparable([value, ...items], casts, false);
+  const isReal = commonType([value, ...items].map(typeOf)) === 'float4';
+  const typed = items.map((item) => (isReal && item.own === UNKNOWN ? casts.cast(item, 'float4') : item));
+  const [first, ...rest] = comparable([value, ...typed], casts, false);
   return `(${first} in (${rest.join(', ')}))`;
 }
 

@@ -361,6 +361,7 @@ export class PostgresDialect extends Statements {
         return { ...(await this.#native(node, scope, childrenOf(node), values)), forms: { fields: values } };
       case 'greatest':
       case 'least':
+        if (values.some((each) => typeOf(each).startsWith('json'))) throw unsupported('the order of JSON values');
         return this.#choice(values, (texts) => `${name}(${texts.join(', ')})`, false);
       case 'nullif':
         return values.length === 2 && first!.own !== '' ? nullIfEqual(first!, second!, casts) : undefined;

@@ -201,6 +201,7 @@ export const encoded: Rule = ([, format], { name }) => {
   return template;
 };
 
+const SCALAR_AS_ARRAY = "case when json_type($1) in ('OBJECT', 'ARRAY') then $1 else ('[' || $1 || ']')::JSON end";
 const sourceOf = (json: Value): string => json.forms?.json ?? json.sql;
 const POINTER = `array_to_string(list_transform($1, lambda step: '/' || replace(replace(step, '~', '~0'), '/', '~1')), '')`;
 
@@ -214,8 +215,10 @@ export const extracted: Rule = ([json, ...steps], { name, given, casts }) => {
     throw unsupported(`a negative index in ${name}`);
   const key = String.raw`'$."' || replace(replace($1, '\', '\\'), '"', '\"') || '"'`;
   const path = isPath || typeOf(step) === 'int4' ? step.sql : filled(typeOf(step) === 'text' ? key : POINTER, step);
-  const part = `json_extract(${sourceOf(json!)}, ${path})`;
   const isBinary = typeOf(json!) === 'jsonb';
+  // A jsonb that is a scalar has itself as its only item.
+  const whole = isBinary && typeOf(step) === 'int4' ? filled(SCALAR_AS_ARRAY, sourceOf(json!)) : sourceOf(json!);
+  const part = `json_extract(${whole}, ${path})`;
   if (!/>>|text$/.test(name)) return isBinary ? jsonb(part) : { sql: part, own: 'JSON' };
   return {
     sql: isBinary ? filled(JSONB_ITEM_TEXT, part) : `json_extract_string(${sourceOf(json!)}, ${path})`,
@@ -235,7 +238,7 @@ function jsonOf(value: Value, casts: Casts): string {
     const pairs = fields!.map((field, at) => `${literal(names[at]!)}, ${jsonOf(field, casts)}`);
     return `(case when ${value.sql} is not null then json_object(${pairs.join(', ')}) end)`;
   }
-  if (type === 'numeric') return `${casts.cast(value, 'text').sql}::JSON`;
+  if (type === 'numeric' || type === 'float4') return `${casts.cast(value, 'text').sql}::JSON`;
   if (type === UNKNOWN || type === 'bytea' || type === 'interval') return `to_json(${casts.cast(value, 'text').sql})`;
   const time = String.raw`regexp_replace(replace($1::VARCHAR, ' ', 'T'), '(:\d\d[.\d]*[+-]\d\d)$', '\1:00')`;
   if (/^timestamp(tz)?$/.test(type)) return `to_json(${filled(time, value)})`;
@@ -244,12 +247,14 @@ function jsonOf(value: Value, casts: Casts): string {
   return `to_json(${value.sql})`;
 }
 
+function keyOf(value: Value, casts: Casts): string {
+  return typeOf(value).startsWith('timestamp') ? `(${jsonOf(value, casts)} ->> '$')` : casts.cast(value, 'text').sql;
+}
+
 /** The functions that build JSON of their arguments. */
 export const built: Rule = (values, { name, casts, invoke }: Call) => {
   const isObject = name.includes('object');
-  const parts = values.map((each, at) =>
-    isObject && at % 2 === 0 ? `(${jsonOf(each, casts)} ->> '$')` : jsonOf(each, casts),
-  );
+  const parts = values.map((each, at) => (isObject && at % 2 === 0 ? keyOf(each, casts) : jsonOf(each, casts)));
   let sql = parts[0]!;
   if (name.includes('build')) sql = `json_${isObject ? 'object' : 'array'}(${parts.join(', ')})`;
   else if (isObject) {
