@@ -133,7 +133,7 @@ test('DuckDB’s additions work beside PostgreSQL’s rules', async () => {
     ['select column_name from (describe select 7 / 2, id from orders)', [['?column?'], ['id']]],
   ] as const)
     assert.deepEqual(await rowsOf(client, sql), expected, sql);
-  assert.match(String(await rowsOf(client, 'explain select id / 2 from orders')), /\/\//);
+  assert.match(String(await rowsOf(client, 'explain select id from orders where id / 2 = 1')), /\/\//);
 });
 
 test('LIKE has PostgreSQL’s escape character and #>> reads nested fields, but only through the port', async () => {
