@@ -37,11 +37,11 @@ interface RunOptions {
 
 function gather(child: ChildProcess): Promise<Run> {
   let output = '';
-  const keep = (chunk: Buffer): void => {
-    output += chunk.toString();
+  const keep = (chunk: string): void => {
+    output += chunk;
   };
-  child.stdout!.on('data', keep);
-  child.stderr!.on('data', keep);
+  child.stdout!.setEncoding('utf8').on('data', keep);
+  child.stderr!.setEncoding('utf8').on('data', keep);
   return new Promise((resolve, reject) => {
     child.once('error', reject);
     child.once('close', (code) => resolve({ code, output }));
