@@ -55,6 +55,9 @@ test('the difference of two instants is the time that has passed, also over a ch
     list_transform([max(finished)], t -> epoch(t - ?::timestamptz))[1] / 3600 as listed, 7 / 2 - 1 as other from ${jobs}`;
   const [row] = await sql.rows(query, { ...NEW_YORK, parameters: ['2026-03-07 12:00'] });
   assert.deepEqual(Object.values(row!), [48, true, 33.5, 2.5]);
+  const spans = `select (max(columns(*)) - min(columns(*)))::varchar
+    from (values (timestamptz '2026-03-07 12:00', 1), (timestamptz '2026-03-08 12:00', 3)) v(t, n)`;
+  assert.deepEqual((await sql.rows(spans, NEW_YORK)).flatMap(Object.values), ['23:00:00', '2']);
   const wrong = 'select paid - paid, nothing from orders';
   assert.equal((await sql.ask(wrong, NEW_YORK)).body.position, wrong.indexOf('nothing'));
 });

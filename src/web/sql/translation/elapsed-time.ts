@@ -6,6 +6,10 @@ import { UNKNOWN, type Value, ZONED } from './value.ts';
 /** DuckDB subtracts two instants by their local calendar, which is an hour off over a change of the clocks. */
 export const ELAPSED = `(timezone('UTC', $1::TIMESTAMPTZ) - timezone('UTC', $2::TIMESTAMPTZ))`;
 
+/** For operands with `columns(…)`, whose types differ from column to column. */
+const ELAPSED_IF_ZONED = `(case when typeof($1) = '${ZONED}' and typeof($2) = '${ZONED}'
+  then cast_to_type(${ELAPSED.replaceAll(/(\$\d)::TIMESTAMPTZ/g, 'try_cast($1 as TIMESTAMPTZ)')}, $1 - $2) else $1 - $2 end)`;
+
 function isDifference(node: SyntaxNode): boolean {
   return ['-', 'subtract'].includes(functionName(node)) && childrenOf(node).length === 2;
 }
@@ -28,10 +32,15 @@ export class ElapsedTimes extends Statements {
     const values = await this.values(operands, scope);
     const isTime = ({ own, literal }: Value): boolean =>
       own === UNKNOWN ? /^\s*\d{4}-/.test(literal ?? '') : /^(TIMESTAMP|DATE)[^[]*$/.test(own);
-    if (!values.every(isTime) || !values.some(({ own }) => own === ZONED))
+    const hasStar = values.some(({ own, sql }) => own === '' && sql.includes('COLUMNS('));
+    if (!hasStar && (!values.every(isTime) || !values.some(({ own }) => own === ZONED)))
       return this.native(node, scope, new Map(operands.map((each, at) => [each, values[at]!])));
     this.hasChanged = true;
-    return { sql: ELAPSED.replaceAll(/\$(\d)/g, (_, number) => `(${values[number - 1]!.sql})`), own: 'INTERVAL' };
+    const sql = (hasStar ? ELAPSED_IF_ZONED : ELAPSED).replaceAll(
+      /\$(\d)/g,
+      (_, number) => `(${values[number - 1]!.sql})`,
+    );
+    return { sql, own: hasStar ? '' : 'INTERVAL' };
   }
 
   /** The query itself reports the name. */
