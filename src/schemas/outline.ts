@@ -21,7 +21,7 @@ export type Outline =
   | { readonly kind: 'union'; readonly branches: readonly Outline[] };
 
 export interface OutlineLimits {
-  /** Of structs, lists and maps within each other. */
+  /** Maximum nesting of structs, lists and maps. */
   readonly depthMax: number;
   /** How often a record or message is expanded on one path. A part of a JSON Schema is expanded once. */
   readonly recursionsMax: number;

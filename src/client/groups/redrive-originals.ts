@@ -77,7 +77,7 @@ interface RecordsToSend {
   readonly lost: number;
   /** The letters among the inputs for which no original shows that their record was committed. */
   readonly unchecked: DeadLetter[];
-  /** Those that have no copy of their original, so that only their headers name their topic. */
+  /** The letters that have no copy of their original, so that only their headers name their topic. */
   readonly unproven: DeadLetter[];
 }
 

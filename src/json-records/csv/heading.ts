@@ -19,7 +19,7 @@ export function signOfData({ cells }: Row, below: readonly Row[]): string | unde
   return value === undefined ? undefined : `${JSON.stringify(value)} looks like the values below it`;
 }
 
-/** The same for U-17 and U-204, or for two dates. */
+/** A cell's pattern, which is the same for U-17 and U-204, or for two dates. */
 function shapeOf(cell: string): string | RegExp {
   const text = cell.trim();
   return KINDS.find((kind) => kind.test(text)) ?? text.replace(/\d+/g, '0');

@@ -21,7 +21,7 @@ export class FairLimiter {
     this.#runningMax = runningMax;
   }
 
-  /** Of the tasks that run or wait. */
+  /** The number of tasks that run or wait. */
   get count(): number {
     return this.#count;
   }

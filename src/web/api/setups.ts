@@ -20,6 +20,6 @@ export interface SetupQuestions {
     readonly parameter: readonly (readonly [key: string, text: string | null])[];
     readonly answer: null;
   };
-  /** Of the topics that match one of these names or patterns. A shipper rarely has the right to describe settings. */
+  /** Time settings of the topics that match these names or patterns. A shipper may rarely describe settings. */
   readonly topicTimes: { readonly parameter: readonly string[]; readonly answer: readonly TopicTimes[] };
 }

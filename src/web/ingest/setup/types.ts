@@ -45,7 +45,7 @@ export type PipelineStep =
   | { readonly type: 'rename'; readonly field: string; readonly mayMiss: boolean; readonly target: string }
   | { readonly type: 'set'; readonly field: string; readonly json: string; readonly overrides: boolean };
 
-/** What is stored for each kind. `json` is the request, which GET returns. */
+/** The stored content of each kind. `json` is the request, which GET returns. */
 export interface SetupContents {
   readonly index_template: Template;
   readonly template: Template;

@@ -23,7 +23,7 @@ import {
   TIMESTAMP,
 } from './field-type.ts';
 
-/** What is beyond them is typed by its values. */
+/** Fields beyond these limits are typed by their values. */
 const LIMITS: OutlineLimits = { depthMax: DEPTH_MAX, recursionsMax: 3, partsMax: 2_000 };
 /** Strings are typed by their values, since they may be times. */
 const SCALARS: Readonly<Partial<Record<Outline['kind'], FieldType>>> = {
