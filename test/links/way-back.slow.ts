@@ -430,7 +430,7 @@ test('a redrive continues at a source that gives the returned letters new timest
   const redrive = async (side: Side, text: string): Promise<void> => {
     const letter = { value: Buffer.from(text), headers, timestamp: Date.now() };
     await sendRecords(side.client, { topic: 'dead', partition: 0 }, [letter]);
-    await side.done('share-group redrive workers --from dead --unchecked');
+    await side.done('share-group redrive workers --from dead --unchecked --to orders');
   };
   await redrive(source, 'a');
   await pair.create();
