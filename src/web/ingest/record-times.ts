@@ -2,7 +2,7 @@ import type { TopicTimes, WebHost } from '../api/index.ts';
 
 /** Room for the way to the broker. */
 const DELAY_MS = 60_000;
-/** Of the retention. The rest is the least time for which an acknowledged line can be read. */
+/** A share of the retention. The rest is the least time for which an acknowledged line can be read. */
 const EXPIRED_SHARE_MAX = 0.75;
 /** Retention keeps a segment, and all after it, until its newest timestamp has expired. */
 const AHEAD_MS_MAX = 3_600_000;

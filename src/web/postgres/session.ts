@@ -40,7 +40,7 @@ export class Portal {
   readonly binding: Binding;
   /** Set when the query begins. */
   result: Result | undefined;
-  /** It outlasts its transaction, if that commits. */
+  /** The portal outlasts its transaction, if that commits. */
   isHeld = false;
   isCommitted = false;
 

@@ -52,9 +52,9 @@ function partsOf(text: string): DateParts | undefined {
 }
 
 export interface WrittenTime extends Pick<IsoTime, 'ms' | 'nanos' | 'hasZone'> {
-  /** It has no time of day. */
+  /** The value has no time of day. */
   readonly isDay: boolean;
-  /** It is a complete day or time of ISO 8601. */
+  /** The text is a complete day or time of ISO 8601. */
   readonly isIso: boolean;
 }
 
