@@ -21,6 +21,8 @@ const webLayers = [
   ['host'],
   ['postgres'],
   ['console', 'iceberg', 'mcp', 'messages', 'sql', 'validation'],
+  ['elastic'],
+  ['keys', 'vectors'],
   ['search'],
   ['ingest', 'store'],
   ['duckdb', 'registry', 'scan', 'values'],

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { sendRecords } from '../../src/client/index.ts';
-import { searchModule } from '../../src/web/search/index.ts';
+import { searchModule } from '../../src/web/elastic/index.ts';
 import { valuesIn, valuesRequest, withValue } from '../../ui/src/pages/search/frequent-values.ts';
 import { startWeb } from '../web/host/support/web.ts';
 

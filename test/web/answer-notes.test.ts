@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { sendRecords } from '../../src/client/index.ts';
 import { topicsModule } from '../../src/web/console/index.ts';
+import { searchModule } from '../../src/web/elastic/index.ts';
 import { mcpModule } from '../../src/web/mcp/index.ts';
 import { messagesModule } from '../../src/web/messages/index.ts';
-import { searchModule } from '../../src/web/search/index.ts';
 import { startWeb, type TestWeb } from './host/support/web.ts';
 import { connect } from './mcp/support.ts';
 

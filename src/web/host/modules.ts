@@ -8,12 +8,12 @@ import {
   overviewModule,
   topicsModule,
 } from '../console/index.ts';
+import { searchModule } from '../elastic/index.ts';
 import { icebergModule } from '../iceberg/index.ts';
 import { otlpModule } from '../ingest/index.ts';
 import { mcpModule } from '../mcp/index.ts';
 import { messagesModule } from '../messages/index.ts';
 import { registryModule } from '../registry/index.ts';
-import { searchModule } from '../search/index.ts';
 import { sqlModule } from '../sql/index.ts';
 
 /** The parts of the web process. */

@@ -14,8 +14,8 @@ import {
   type WebProtocol,
   type WebServices,
 } from '../api/index.ts';
+import { refuseUnknownElasticRoute } from '../elastic/index.ts';
 import { PostgresServer } from '../postgres/index.ts';
-import { refuseUnknownElasticRoute } from '../search/index.ts';
 import { refusalOf } from './access.ts';
 import { addAccessRoute } from './access-route.ts';
 import { Assets } from './assets.ts';

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { KafkaError, sendRecords } from '../../../src/client/index.ts';
 import { ErrorCode } from '../../../src/protocol/index.ts';
+import { searchModule } from '../../../src/web/elastic/index.ts';
 import { type ScanEvent, Scanner, type ScanRequest } from '../../../src/web/scan/index.ts';
-import { searchModule } from '../../../src/web/search/index.ts';
 import { type Outcome, runInProcess } from '../../support/run-command.ts';
 import { startWeb, type TestWeb } from '../../web/host/support/web.ts';
 

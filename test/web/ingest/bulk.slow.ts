@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, suite, test } from 'node:test';
 import { constants, gzipSync, zstdCompressSync } from 'node:zlib';
 import { createTopics, deleteTopics, describeSettings, ResourceType } from '../../../src/client/index.ts';
-import { searchModule } from '../../../src/web/search/index.ts';
+import { searchModule } from '../../../src/web/elastic/index.ts';
 import { type ServedWeb, startAnsweredWeb, startWeb } from '../host/support/web.ts';
 import { storedIn, valuesIn } from './support/stored.ts';
 

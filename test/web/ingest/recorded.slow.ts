@@ -6,8 +6,8 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { after, suite, test } from 'node:test';
 import { brotliDecompressSync } from 'node:zlib';
+import { searchModule } from '../../../src/web/elastic/index.ts';
 import { otlpModule } from '../../../src/web/ingest/index.ts';
-import { searchModule } from '../../../src/web/search/index.ts';
 import { startAnsweredWeb } from '../host/support/web.ts';
 
 const web = await startAnsweredWeb([searchModule, otlpModule]);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, suite, test } from 'node:test';
 import { createTopics, describeSettings, existingTopics, ResourceType } from '../../../src/client/index.ts';
-import { searchModule } from '../../../src/web/search/index.ts';
+import { searchModule } from '../../../src/web/elastic/index.ts';
 import { startAnsweredWeb, startWeb } from '../host/support/web.ts';
 import { valuesIn } from './support/stored.ts';
 

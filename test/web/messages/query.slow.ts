@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { after, before, it } from 'node:test';
 import { sendRecords } from '../../../src/client/index.ts';
+import { searchModule } from '../../../src/web/elastic/index.ts';
 import { messagesModule } from '../../../src/web/messages/index.ts';
-import { searchModule } from '../../../src/web/search/index.ts';
 import { queryCondition, valueCondition } from '../../../ui/src/pages/topic/messages/conditions.ts';
 import { kindOf } from '../../../ui/src/query/syntax.ts';
 import { startWeb, type TestWeb } from '../host/support/web.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { searchModule } from '../../../src/web/elastic/index.ts';
 import { Scanner } from '../../../src/web/scan/index.ts';
-import { searchModule } from '../../../src/web/search/index.ts';
 import { startWeb } from '../host/support/web.ts';
 
 test('an appended document is stored as it was sent, if it is JSON', async () => {

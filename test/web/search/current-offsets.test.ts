@@ -4,8 +4,8 @@ import { createTopics, existingTopics, KafkaClient, sendRecords } from '../../..
 import { Decoder } from '../../../src/decoding/index.ts';
 import { Chronik } from '../../../src/server/index.ts';
 import { resolveRange } from '../../../src/web/scan/index.ts';
-import { CurrentFinder } from '../../../src/web/search/keys/current-offsets.ts';
-import { KeyHash, NewestByKey } from '../../../src/web/search/keys/newest-by-key.ts';
+import { CurrentFinder } from '../../../src/web/search/current/current-offsets.ts';
+import { KeyHash, NewestByKey } from '../../../src/web/search/current/newest-by-key.ts';
 import { firstSeed } from '../../support/seeds.ts';
 import { Dice } from './support/random-documents.ts';
 

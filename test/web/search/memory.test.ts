@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { sendRecords } from '../../../src/client/index.ts';
-import { searchModule } from '../../../src/web/search/index.ts';
+import { searchModule } from '../../../src/web/elastic/index.ts';
 import { startWeb } from '../host/support/web.ts';
 
 const settings = [['memory.limit.bytes', `${512 * 2 ** 20}`]] as const;

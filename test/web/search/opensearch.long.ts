@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { sendRecords } from '../../../src/client/index.ts';
 import { parseJson, toJson } from '../../../src/decoding/index.ts';
-import { searchModule } from '../../../src/web/search/index.ts';
+import { searchModule } from '../../../src/web/elastic/index.ts';
 import { startWeb } from '../host/support/web.ts';
 import { differenceOf } from './reference/compare.ts';
 import { explanationOf } from './reference/explained.ts';

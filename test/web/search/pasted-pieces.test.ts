@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, suite, test } from 'node:test';
-import { searchModule } from '../../../src/web/search/index.ts';
+import { searchModule } from '../../../src/web/elastic/index.ts';
 import { startAnsweredWeb } from '../host/support/web.ts';
 
 const LINES = [

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { sendRecords } from '../../../src/client/index.ts';
+import { searchModule } from '../../../src/web/elastic/index.ts';
 import { type ScanEvent, Scanner, type ScanRequest } from '../../../src/web/scan/index.ts';
 import { idOfState, readPointInTime } from '../../../src/web/search/engine/paging-ids.ts';
 import { LookUps } from '../../../src/web/search/index/look-ups.ts';
-import { searchModule } from '../../../src/web/search/index.ts';
 import { startWeb, type TestWeb } from '../host/support/web.ts';
 import type { Json } from './reference/recorded.ts';
 

@@ -4,9 +4,9 @@ import { request as httpRequest, type IncomingMessage } from 'node:http';
 import { json } from 'node:stream/consumers';
 import { after, before, test } from 'node:test';
 import { sendRecords } from '../../../src/client/index.ts';
+import { searchModule } from '../../../src/web/elastic/index.ts';
 import { type ScanEvent, Scanner, type ScanRequest } from '../../../src/web/scan/index.ts';
 import { idOfState, readScrollId } from '../../../src/web/search/engine/paging-ids.ts';
-import { searchModule } from '../../../src/web/search/index.ts';
 import { type Answer, startWeb, type TestWeb } from '../host/support/web.ts';
 import type { Json } from './reference/recorded.ts';
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { createTopics, sendRecords } from '../../../src/client/index.ts';
 import { toJson } from '../../../src/decoding/index.ts';
-import { searchModule } from '../../../src/web/search/index.ts';
+import { searchModule } from '../../../src/web/elastic/index.ts';
 import { startWeb, type TestWeb } from '../host/support/web.ts';
 
 let web: TestWeb;

@@ -5,12 +5,12 @@ import { test } from 'node:test';
 import { createTopics, existingTopics, Fetcher, KafkaClient, sendRecords } from '../../../src/client/index.ts';
 import { Decoder } from '../../../src/decoding/index.ts';
 import { Chronik } from '../../../src/server/index.ts';
-import { EmbeddingService, ServiceError } from '../../../src/web/search/vectors/embedding-service.ts';
-import { covering } from '../../../src/web/search/vectors/file-names.ts';
-import { PartitionMaker } from '../../../src/web/search/vectors/partition-maker.ts';
-import { RecordContent } from '../../../src/web/search/vectors/record-content.ts';
-import { TextBatches } from '../../../src/web/search/vectors/text-batches.ts';
-import { VectorFolder } from '../../../src/web/search/vectors/vector-folder.ts';
+import { EmbeddingService, ServiceError } from '../../../src/web/vectors/embedding-service.ts';
+import { covering } from '../../../src/web/vectors/file-names.ts';
+import { PartitionMaker } from '../../../src/web/vectors/partition-maker.ts';
+import { RecordContent } from '../../../src/web/vectors/record-content.ts';
+import { TextBatches } from '../../../src/web/vectors/text-batches.ts';
+import { VectorFolder } from '../../../src/web/vectors/vector-folder.ts';
 import { withFolder } from '../../support/process.ts';
 
 test('vectors that cannot be written are not made again, and a refused text is tried again later', (t) =>

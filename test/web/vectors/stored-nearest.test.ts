@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { SeededRandom } from '../../../sim/world/random.ts';
 import { randomBelow } from '../../../src/base/random.ts';
-import { closenessOf } from '../../../src/web/search/vectors/closeness.ts';
-import { dot } from '../../../src/web/search/vectors/codes.ts';
-import { covering, named } from '../../../src/web/search/vectors/file-names.ts';
-import { addStored, Nearest } from '../../../src/web/search/vectors/stored-nearest.ts';
-import { VectorFile, vectorFileBytes } from '../../../src/web/search/vectors/vector-file.ts';
+import { closenessOf } from '../../../src/web/vectors/closeness.ts';
+import { dot } from '../../../src/web/vectors/codes.ts';
+import { covering, named } from '../../../src/web/vectors/file-names.ts';
+import { addStored, Nearest } from '../../../src/web/vectors/stored-nearest.ts';
+import { VectorFile, vectorFileBytes } from '../../../src/web/vectors/vector-file.ts';
 import { withFolder } from '../../support/process.ts';
 
 const random = new SeededRandom(1);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ServiceError } from '../../../src/web/search/vectors/embedding-service.ts';
-import { TextBatches } from '../../../src/web/search/vectors/text-batches.ts';
+import { ServiceError } from '../../../src/web/vectors/embedding-service.ts';
+import { TextBatches } from '../../../src/web/vectors/text-batches.ts';
 
 const TEXTS = Array.from({ length: 32 }, (_, at) => `${at}`);
 

@@ -6,8 +6,6 @@ import { warningsOf } from '../advice/query-warnings.ts';
 import { assertReadable } from '../query/compile.ts';
 import { SearchError } from '../request/search-error.ts';
 import { compileRequest } from '../request/search-request.ts';
-import { type NearestScope, NearestSearch, tooSlow } from '../vectors/nearest-search.ts';
-import { needsRanking, RankedRequest } from '../vectors/ranked-request.ts';
 import { addAllValues } from './all-values.ts';
 import { answerOf } from './answer.ts';
 import { splitPointInTime } from './point-in-time.ts';
@@ -102,51 +100,15 @@ export class SearchEngine {
     return { running, startMs, advise };
   }
 
-  /** As `prepare`, for a request that may search for vectors. That part runs at once. */
-  async prepareRanked(
+  /** As `prepare`. A subclass runs the searches for vectors that the request contains. */
+  prepareRanked(
     services: WebServices,
     expression: string,
     body: unknown,
-    signal: AbortSignal,
+    _signal: AbortSignal,
     choice?: TopicChoice,
   ): Promise<Search> {
-    if (!needsRanking(body)) return this.prepare(services, expression, body, choice);
-    if (body['pit'] !== undefined)
-      throw new SearchError('[pit] does not go with a search for vectors: page with [from] and [size]');
-    const startMs = performance.now();
-    const shared = { current: body['current'], timeout: body['timeout'] };
-    return this.nearest({ services, expression, choice, shared, signal }, async (nearest) => {
-      const plain = await new RankedRequest(nearest, expression).plain(body);
-      const [lack] = nearest.warnings;
-      if (choice?.needsAll === true && lack !== undefined)
-        throw incomplete(lack.replace('the result is incomplete, because ', ''));
-      const search = await this.prepare(services, expression, plain, choice);
-      search.running.earlier = nearest;
-      return { ...search, startMs };
-    });
-  }
-
-  /** Runs searches for vectors within the time limit of their request. */
-  async nearest<Result>(
-    scope: Omit<NearestScope, 'search'>,
-    work: (search: NearestSearch) => Promise<Result>,
-  ): Promise<Result> {
-    const { services, choice, shared } = scope;
-    const late = new AbortController();
-    const timer = setTimeout(() => late.abort(), compileRequest(shared, Date.now()).timeoutMs);
-    const signal = AbortSignal.any([scope.signal, late.signal]);
-    const search: NearestScope['search'] = async (expression, body, collectsPlaces) => {
-      const prepared = await this.prepare(services, expression, body, choice, collectsPlaces);
-      await this.run(prepared, signal);
-      return prepared.running;
-    };
-    try {
-      return await work(new NearestSearch({ ...scope, search, signal }));
-    } catch (error) {
-      throw late.signal.aborted ? tooSlow() : error;
-    } finally {
-      clearTimeout(timer);
-    }
+    return this.prepare(services, expression, body, choice);
   }
 
   async run({ running, advise }: Search, signal: AbortSignal): Promise<void> {
@@ -190,6 +152,6 @@ export class SearchEngine {
   }
 }
 
-function incomplete(reason: string): SearchError {
+export function incomplete(reason: string): SearchError {
   return new SearchError(`the answer would be incomplete: ${reason}`, 'search_phase_execution_exception', 503);
 }

@@ -3,7 +3,7 @@ import { hintFor, type QueryHint, smallOperatorHint, unknownFieldHint } from '..
 import { substringQueries } from '../advice/substrings.ts';
 import { translate } from '../query/comparisons.ts';
 import type { TypedQuery } from '../query/context.ts';
-import { mappingOf, type Searcher, typesIn } from '../routes/mapping.ts';
+import { mappingOf, type Searcher, typesIn } from './mapping.ts';
 
 /** The fields of each topic cost a search, so they are looked up only until all of the query's are known. */
 const TOPICS_AT_ONCE = 5;

@@ -7,7 +7,7 @@ import { NO_TYPES } from '../document/field-types.ts';
 import { RequestFields } from '../document/request-fields.ts';
 import { isObject } from '../request/json-object.ts';
 import type { SearchRequest } from '../request/search-request.ts';
-import type { Searcher } from '../routes/mapping.ts';
+import type { Searcher } from './mapping.ts';
 import { topicTypes } from './topic-types.ts';
 
 /** The newest records of a topic that are looked at, and how long their hints are kept. */

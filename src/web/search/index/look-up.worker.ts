@@ -6,18 +6,15 @@ import { remoteSchemas } from '../../../schemas/index.ts';
 import { statusOf } from '../../api/index.ts';
 import { UserClients } from '../../scan/index.ts';
 import type { HostMethods } from '../../store/index.ts';
-import { CurrentFinder } from '../keys/current-offsets.ts';
-import { keyRecords } from '../keys/key-records.ts';
-import type { KeyLookUp, KeyTools } from '../keys/topic-reading.ts';
+import { CurrentFinder } from '../current/current-offsets.ts';
 import { TableCache } from '../table/table-cache.ts';
-import { forgetCodes } from '../vectors/stored-nearest.ts';
-import { topicNearest } from '../vectors/topic-nearest.ts';
 import { findInIndexes } from './index-find.ts';
 import { searchIndexes } from './index-search.ts';
 import { countInIndexes } from './index-statistics.ts';
 import type { LookUpMethods, LookUpSetup, SearchResult } from './messages.ts';
 import type { LookUp, ReaderTools } from './part-reader.ts';
 import { RecordFetcher } from './record-fetcher.ts';
+import type { KeyLookUp, KeyTools } from './topic-reading.ts';
 
 const TIDY_MS = 30_000;
 
@@ -25,9 +22,8 @@ const channel = new Channel<HostMethods>((message) => parentPort!.postMessage(me
   search,
   find: (lookUp) => findInIndexes(lookUp, lookUp, toolsFor(lookUp)),
   count: (lookUp) => countInIndexes(lookUp, lookUp.task, toolsFor(lookUp)),
-  key: (lookUp) => asUser(lookUp, (tools) => keyRecords(lookUp, tools)),
   current: (lookUp) => asUser(lookUp, (tools) => currentFinder.find(lookUp, tools)),
-  nearest: (lookUp) => asUser(lookUp, (tools) => topicNearest(lookUp, decoder, tools)),
+  run: (lookUp) => asUser(lookUp, async (tools) => (await import(lookUp.program)).default(lookUp, tools, decoder)),
 } satisfies LookUpMethods);
 const decoder = new Decoder(remoteSchemas(channel), { needsRegistry: true, followsCurrentSchema: true });
 const clients = new UserClients('chronik-search');
@@ -36,10 +32,7 @@ const { cacheBytes, niceness } = workerData as LookUpSetup;
 lowerThreadPriority(niceness);
 const tables = new TableCache(cacheBytes);
 
-setInterval(() => {
-  tables.forgetUnused();
-  forgetCodes();
-}, TIDY_MS).unref();
+setInterval(() => tables.forgetUnused(), TIDY_MS).unref();
 
 function toolsFor({ topic }: LookUp): ReaderTools {
   // A scan starts with the current schemas too.

@@ -82,7 +82,7 @@ export class LookUps implements SearchIndex {
   }
 
   /** For the methods that also read the log, and so work for any topic. The caller checks that its user may read it. */
-  async read<Name extends 'key' | 'current' | 'nearest'>(
+  async read<Name extends 'run' | 'current'>(
     name: Name,
     question: Question<Name> & { readonly topicId: string },
     signal: AbortSignal,
@@ -122,7 +122,7 @@ export class LookUps implements SearchIndex {
     const end = (): void => void Atomics.store(stop, 0, 1);
     if (signal.aborted) end();
     signal.addEventListener('abort', end, { once: true });
-    const lane = this.#laneFor(name, question.user);
+    const lane = this.#laneFor(name, question.user, question);
     lane.askers.push(question.user);
     try {
       return await this.#threadOf(lane).call(name, { ...question, partitions, stop } as never, rejectsAt);
@@ -135,10 +135,10 @@ export class LookUps implements SearchIndex {
   }
 
   /** The first threads are preferred, since they have compiled code and columns at hand. */
-  #laneFor(name: keyof LookUpMethods, user: UserName): Lane {
-    if (name === 'key') return this.#forKeys;
+  #laneFor(name: keyof LookUpMethods, user: UserName, question: object): Lane {
+    if ('key' in question) return this.#forKeys;
     // These keep large results between questions, which should exist only once.
-    if (name === 'current' || name === 'nearest') return this.#lanes[0]!;
+    if (name === 'current' || name === 'run') return this.#lanes[0]!;
     const best = this.#lanes.reduce((best, lane) => (lane.askers.length < best.askers.length ? lane : best));
     const isShutOut = best.askers.length > 0 && !this.#lanes.some(({ askers }) => askers.includes(user));
     return isShutOut && this.#spare.askers.length < best.askers.length ? this.#spare : best;

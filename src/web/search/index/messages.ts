@@ -1,22 +1,20 @@
 import type { ClusterAddress } from '../../../client/index.ts';
 import type { ScanRange } from '../../scan/index.ts';
 import type { Findings } from '../collect/collector.ts';
-import type { CurrentTask } from '../keys/current-offsets.ts';
-import type { KeyRecords, KeyTask } from '../keys/key-records.ts';
-import type { KeyLookUp } from '../keys/topic-reading.ts';
+import type { CurrentTask } from '../current/current-offsets.ts';
 import type { QueryFilter } from '../record-query.ts';
 import type { CurrentOffsets, SearchTask } from '../request/task.ts';
 import type { Statistics } from '../score/statistics.ts';
-import type { NearestTask, TopicNearest } from '../vectors/topic-nearest.ts';
 import type { LookUp } from './part-reader.ts';
+import type { KeyLookUp } from './topic-reading.ts';
 
 export interface LookUpMethods {
   /** `address` has the user's credentials, for reading the records that the store finds. */
   readonly search: (lookUp: LookUp & { task: SearchTask; address: ClusterAddress }) => Promise<SearchResult>;
   readonly count: (lookUp: LookUp & { task: SearchTask }) => Promise<StatisticsResult>;
   readonly find: (lookUp: LookUp & FindTask) => Promise<readonly ScanRange[]>;
-  readonly key: (lookUp: KeyLookUp & KeyTask) => Promise<KeyRecords>;
-  readonly nearest: (lookUp: KeyLookUp & NearestTask) => Promise<TopicNearest>;
+  /** Calls the default export of the module at the URL `program`. */
+  readonly run: (lookUp: KeyLookUp & { program: string }) => Promise<unknown>;
   readonly current: (lookUp: KeyLookUp & CurrentTask) => Promise<CurrentOffsets>;
 }
 

@@ -1,0 +1,2 @@
+export { refuseUnknownElasticRoute } from './refused-routes.ts';
+export { searchModule } from './search-module.ts';

@@ -1,0 +1,1 @@
+export { type KeyResult, lookUpKey } from './key-look-up.ts';

@@ -1,0 +1,1 @@
+export { keyRecords as default } from './key-records.ts';
