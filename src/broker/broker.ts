@@ -200,6 +200,7 @@ class KafkaBroker implements Broker {
     this.#logins = { users, sessions, addresses };
     const listeners = new ServedListeners({
       config,
+      acls: this.#acls,
       users,
       tokens,
       sessions,

@@ -71,6 +71,7 @@ export { readCredential, writeCredential } from './sasl/stored-credential.ts';
 export { isSecureFolder, noteBootstrap, secureNode, secureSettings } from './setup/secure-folder.ts';
 export { certificateOwner } from './tls/certificate-owner.ts';
 export { type CertificateCheck, clientCertificateCheck, ownCertificateRefusal } from './tls/client-certificates.ts';
+export { earlierOwner } from './tls/earlier-owner.ts';
 export { certificateEndMs, EXPIRY_WARNING_MS } from './tls/expiry.ts';
 export { createLoopKey, loopEncryption } from './tls/loop-encryption.ts';
 export { type NodeEncryption, nodeEncryption, nodeListener } from './tls/node-encryption.ts';

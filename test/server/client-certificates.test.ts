@@ -6,6 +6,7 @@ import { text } from 'node:stream/consumers';
 import { test } from 'node:test';
 import * as x509 from '@peculiar/x509';
 import { BrokerConnection } from '../../src/client/index.ts';
+import { createAclsApi } from '../../src/protocol/generated/create-acls.ts';
 import { ownCertificateRefusal } from '../../src/security/index.ts';
 import { createAuthority, issueCertificate, type KeyedCertificate } from '../../src/security/setup/certificates.ts';
 import { Chronik } from '../../src/server/index.ts';
@@ -64,6 +65,41 @@ test('a listener refuses keys that may not sign, and issuers that are no authori
   assert.equal(await getsIn(pinned), true);
   assert.equal(await getsIn(await issue('a', [usage(keyAgreement)], clients)), false);
   assert.equal(await getsIn(await issue('a', [], nonAuthority)), false);
+});
+
+test('a certificate cannot log in while a Deny has the name that only the mapping of release 0.2 gave it', async () => {
+  const port = await freePort();
+  await using _ = await Chronik.start({
+    settings: {
+      listeners: `PLAINTEXT://127.0.0.1:0,SSL://127.0.0.1:${port}`,
+      'ssl.client.auth': 'required',
+      // Java also replaces the empty match at the end.
+      'ssl.principal.mapping.rules': 'RULE:(.*)/$1@x/',
+      'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+      'super.users': 'User:CN=root@x@x',
+      ...stores(server, clients),
+    },
+  });
+  const connect = async (name: string): Promise<BrokerConnection> => {
+    const { key, certificate: cert } = await issue(name, [], clients);
+    const security = { tls: { key, cert, ca: authority.certificate } };
+    return BrokerConnection.open({ host: '127.0.0.1', port }, { clientId: 'test', security });
+  };
+  const deny = async (principal: string, resourceName: string): Promise<void> => {
+    const root = await connect('root');
+    const acl = { resourceType: 2, resourceName, resourcePatternType: 3, principal, host: '*', operation: 3 };
+    const { results } = await root.ask(createAclsApi, { creations: [{ ...acl, permissionType: 2 }] });
+    root.close();
+    assert.equal(results[0]!.errorCode, 0);
+  };
+  await deny('User:CN=bob@x', 'a');
+  await deny('User:CN=bob@x', 'b');
+  (await connect('ada')).close();
+  await assert.rejects(connect('bob'));
+  await deny('User:CN=bob@x@x', 'a');
+  await assert.rejects(connect('bob'));
+  await deny('User:CN=bob@x@x', 'b');
+  (await connect('bob')).close();
 });
 
 /** Status and body of a request with a login that has to reach the leader of a partition. */

@@ -11,6 +11,7 @@ import {
   entryName,
   hasUnknownAttribute,
   isAclHost,
+  isEarlierName,
   matchesFilter,
   patternName,
   principalName,
@@ -37,6 +38,7 @@ export class ClusterAcls {
   readonly #decisions: AclAuthorizer;
   readonly #store: PrivateStore<string>;
   readonly #services: AclServices;
+  readonly #policy: AclPolicy;
   readonly #set = new AclSet();
   /** The ACLs of each pattern, by its name. */
   readonly #patterns = new Map<string, readonly AclRule[]>();
@@ -44,6 +46,7 @@ export class ClusterAcls {
 
   constructor(services: AclServices, policy: AclPolicy) {
     this.#services = services;
+    this.#policy = policy;
     this.#store = PrivateStore.ofText(PrivateResource.Acl, services);
     const { metadata, clock, logLevels } = services;
     const decisions = new AclAuthorizer(this.#set, () => policy);
@@ -77,6 +80,20 @@ export class ClusterAcls {
   /** The ACLs that match the filter, those of one pattern after the other. */
   matching(filter: AclFilter): AclRule[] {
     return [...this.#patterns.values()].flat().filter((acl) => matchesFilter(acl, filter));
+  }
+
+  /**
+   * Why a user must not log in: a Deny names it as release 0.2 did, and would not apply to its present name. Mapping
+   * rules cannot be inverted, so this shows only with the certificate at hand.
+   */
+  lostDeny(earlier: string | undefined, current: string): string | undefined {
+    if (earlier === undefined || earlier === current || isEarlierName(earlier, current)) return undefined;
+    const [stored, principal] = [`User:${earlier}`, `User:${current}`];
+    const isLost = (acl: AclRule): boolean =>
+      acl.principal === stored && acl.permission === AclPermission.Deny && !this.#set.has({ ...acl, principal });
+    if (this.#policy.superUsers.has(principal) || !this.#patterns.values().some((acls) => acls.some(isLost)))
+      return undefined;
+    return `its certificate is now ${principal}, but a Deny names it ${stored}, as release 0.2 did: create each such Deny for ${principal}, or delete it`;
   }
 
   /** Stores ACLs that are valid; nothing changes for those that exist. Resolves when this node applies them. */

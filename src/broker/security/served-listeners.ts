@@ -17,6 +17,7 @@ import { InvalidRequest } from '../requests/invalid-request.ts';
 import { CertificateExpiry } from './certificate-expiry.ts';
 import { certificateIdentity } from './certificate-identity.ts';
 import type { ClientQuotas } from './client-quotas.ts';
+import type { ClusterAcls } from './cluster-acls.ts';
 import type { ClusterUsers } from './cluster-users.ts';
 import type { ConsoleSessions } from './console-sessions.ts';
 import type { DelegationTokens } from './delegation-tokens.ts';
@@ -31,6 +32,7 @@ const QUOTA_PAUSE_MS_MAX = 1_000;
 
 interface Services {
   readonly config: LiveConfig;
+  readonly acls?: ClusterAcls | undefined;
   readonly users: ClusterUsers;
   readonly tokens: DelegationTokens;
   readonly sessions: ConsoleSessions;
@@ -129,7 +131,7 @@ export class ServedListeners {
     });
     return {
       tls: endpoint,
-      principalOf: certificateIdentity(rules, (certificate) => check(certificate)),
+      principalOf: certificateIdentity(rules, (certificate) => check(certificate), this.#services.acls),
     };
   }
 

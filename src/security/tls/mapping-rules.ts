@@ -6,22 +6,40 @@ import { expectsEarlierSpelling } from '../acls/earlier-spelling.ts';
 type Rule = (name: string) => string | undefined;
 
 /** `RULE:^CN=(.*?),OU=.*$/$1/L,DEFAULT`: a pattern, what replaces it, and optionally L or U for lower or upper case. */
-const RULE = /\s*(?:(DEFAULT)|RULE:((?:[^/\\]|\\.)*)\/((?:[^/\\]|\\.)*)\/([LU]?))?\s*(?:,|$)/y;
+const RULE = /^\s*(?:(DEFAULT)|RULE:((?:[^/\\]|\\.)*)\/((?:[^/\\]|\\.)*)\/([LU]?))?\s*(?:,|$)/;
+
+interface RuleText {
+  /** Undefined for DEFAULT. */
+  readonly pattern: string | undefined;
+  readonly replacement: string;
+  readonly letters: string;
+  readonly refusal: (reason: string) => ConfigError;
+}
+
+/** Splits ssl.principal.mapping.rules. Throws ConfigError. */
+export function* ruleTexts(given: string): Generator<RuleText, void> {
+  const text = given.trim() || 'DEFAULT';
+  for (let position = 0; position < text.length;) {
+    const rest = text.slice(position);
+    const match = RULE.exec(rest);
+    const refusal = (reason: string): ConfigError =>
+      new ConfigError(`Invalid value for ssl.principal.mapping.rules at "${rest}": ${reason}.`);
+    if (match === null)
+      throw refusal('it must be RULE:pattern/replacement/ with L or U, or DEFAULT, separated by commas');
+    const [whole, isDefault, pattern, replacement = '', letters = ''] = match;
+    if ((isDefault ?? pattern) !== undefined) yield { pattern, replacement, letters, refusal };
+    position += whole.length;
+  }
+}
 
 /** ssl.principal.mapping.rules, as Kafka's SslPrincipalMapper applies them: the first match wins. Throws ConfigError. */
 export function readMappingRules(given: string): Rule {
-  const text = given.trim() || 'DEFAULT';
   const rules: Rule[] = [];
-  for (let position = 0; position < text.length; position = RULE.lastIndex) {
-    RULE.lastIndex = position;
-    const match = RULE.exec(text);
-    const refusal = (reason: string): ConfigError =>
-      new ConfigError(`Invalid value for ssl.principal.mapping.rules at "${text.slice(position)}": ${reason}.`);
-    if (match === null)
-      throw refusal('it must be RULE:pattern/replacement/ with L or U, or DEFAULT, separated by commas');
-    const [, isDefault, pattern, replacement = '', letters = ''] = match;
-    if (isDefault !== undefined) rules.push((name) => name);
-    if (pattern === undefined) continue;
+  for (const { pattern, replacement, letters, refusal } of ruleTexts(given)) {
+    if (pattern === undefined) {
+      rules.push((name) => name);
+      continue;
+    }
     // The next rule would give its certificates another name, for which no Deny is written.
     if (expectsEarlierSpelling(pattern))
       throw refusal(
