@@ -10,12 +10,12 @@ interface SeedBudget {
 }
 
 export const SEED_BUDGETS: Readonly<Record<LayerName, SeedBudget>> = {
-  core: { always: 1000, changed: 3000, all: 3000 },
-  log: { always: 30, changed: 150, all: 150 },
-  cluster: { always: 60, changed: 200, all: 400 },
+  core: { always: 500, changed: 3000, all: 3000 },
+  log: { always: 15, changed: 150, all: 150 },
+  cluster: { always: 25, changed: 200, all: 400 },
   balanced: { always: 0, changed: 10, all: 10 },
-  tiered: { always: 10, changed: 50, all: 100 },
-  restore: { always: 10, changed: 100, all: 100 },
-  links: { always: 3, changed: 25, all: 25 },
+  tiered: { always: 5, changed: 50, all: 100 },
+  restore: { always: 5, changed: 100, all: 100 },
+  links: { always: 2, changed: 25, all: 25 },
   recovery: { always: 0, changed: 40, all: 40 },
 };

@@ -53,7 +53,6 @@ export const basics = suite('basics', 'the unit tests, the structure of the code
   {
     name: 'package',
     shows: 'the packed npm package, installed and used',
-    when: 'quick',
     // Packing makes the bundle again, which other checks run.
     lane: 'first',
     commands: ['bash .ci/checks/package.sh'],
@@ -70,6 +69,7 @@ export const basics = suite('basics', 'the unit tests, the structure of the code
     shows: 'the examples of the manual',
     when: 'always',
     needs: ['debian'],
+    lane: 'background',
     commands: ['node compat/run.ts basics/manual'],
   },
   {
