@@ -1,8 +1,9 @@
-// Signs one token for Amazon MSK, and ends.
+// Signs tokens for Amazon MSK.
 import { setTimeout } from 'node:timers/promises';
-import { parentPort, workerData } from 'node:worker_threads';
+import { parentPort } from 'node:worker_threads';
 import { fromIni, fromNodeProviderChain, fromTemporaryCredentials } from '@aws-sdk/credential-providers';
 import { generateAuthTokenFromCredentialsProvider } from 'aws-msk-iam-sasl-signer-js';
+import { Channel, type ChannelMessage } from '../../base/index.ts';
 import type { TokenAnswer, TokenRequest } from './types.ts';
 
 /** MSK refuses to renew a session for another principal, and the library's own name for a session contains the time. */
@@ -58,5 +59,7 @@ function explain({ name, message }: Error, { profile, mayAskInstance }: TokenReq
   return `there are no keys: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or awsProfileName in sasl.jaas.config; for the role of this machine or container, add the line sasl.aws.credentials=instance (${detail})`;
 }
 
-const request = workerData as TokenRequest;
-parentPort!.postMessage(await sign(request).catch((error: Error) => ({ failure: explain(error, request) })));
+const channel = new Channel((message) => parentPort!.postMessage(message), {
+  sign: (request: TokenRequest) => sign(request).catch((error: Error) => ({ failure: explain(error, request) })),
+});
+parentPort!.on('message', (message: ChannelMessage) => channel.receive(message));

@@ -1,5 +1,4 @@
-import { once } from 'node:events';
-import { joinedWorkerFile } from '../../base/index.ts';
+import { joinedWorkerFile, Thread } from '../../base/index.ts';
 import { awsEnvironment } from '../../config/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
 import { ExplainedError } from '../errors.ts';
@@ -44,16 +43,17 @@ function newEntry(request: TokenRequest): Entry {
 
 /** Amazon's libraries run in a thread, which has an environment of its own, and frees their memory when it ends. */
 async function sign(request: TokenRequest): Promise<TokenAnswer> {
-  const { Worker } = process.getBuiltinModule('node:worker_threads');
-  const options = { workerData: request, env: awsEnvironment(request.mayAskInstance) };
-  const worker = new Worker(joinedWorkerFile('client/iam/signer'), options);
+  const thread = new Thread<{ sign(request: TokenRequest): TokenAnswer }>({
+    program: () => ({ file: joinedWorkerFile('client/iam/signer'), env: awsEnvironment(request.mayAskInstance) }),
+    onEnd: (cause) => cause ?? new Error('the signer has ended'),
+  });
   const signal = AbortSignal.timeout(SIGNING_MS_MAX);
   try {
-    return (await once(worker, 'message', { signal }))[0];
+    return await thread.call('sign', request, signal);
   } catch (error) {
     const late = `the service for keys has not answered for ${SIGNING_MS_MAX / 1000} s`;
     return { failure: signal.aborted ? late : (error as Error).message };
   } finally {
-    void worker.on('error', () => {}).terminate();
+    void thread.close();
   }
 }

@@ -1,6 +1,5 @@
 import type { ChildProcess } from 'node:child_process';
-import { Worker } from 'node:worker_threads';
-import { type Logger, workerFile } from '../../base/index.ts';
+import { type Logger, Thread, workerFile } from '../../base/index.ts';
 import { WatchRecord } from './watch-record.ts';
 
 /** The watch keeps next to nothing on its heap. */
@@ -20,7 +19,7 @@ export class WatchThread {
   readonly #logger: Logger;
   readonly #program: URL;
   readonly #children = new Set<ChildProcess>();
-  #worker: Worker | undefined;
+  #thread: Thread<object> | undefined;
 
   constructor(logger: Logger, program = workerFile('web/duckdb/watch')) {
     this.#logger = logger;
@@ -36,27 +35,31 @@ export class WatchThread {
     child.once('exit', () => {
       this.#children.delete(child);
       if (this.#children.size === 0) this.#stop();
-      else this.#worker?.postMessage({ pid } satisfies ToWatch);
+      else this.#thread?.tell({ pid } satisfies ToWatch);
     });
     try {
-      this.#worker ??= this.#start();
-      this.#worker.postMessage({ pid, numbers: record.numbers } satisfies ToWatch);
+      this.#thread ??= this.#start();
+      this.#thread.tell({ pid, numbers: record.numbers } satisfies ToWatch);
     } catch (error) {
       this.#fail(error);
     }
     return record;
   }
 
-  #start(): Worker {
-    const worker = new Worker(this.#program, { resourceLimits: RESOURCE_LIMITS });
-    worker.on('error', (error) => this.#fail(error));
-    worker.unref();
-    return worker;
+  #start(): Thread<object> {
+    return new Thread({
+      program: () => ({ file: this.#program, resourceLimits: RESOURCE_LIMITS }),
+      onEnd: (cause) => {
+        if (cause !== undefined) this.#fail(cause);
+        return new Error('the memory watch has ended');
+      },
+    });
   }
 
+  /** A process that starts while the thread ends gets a new one. */
   #stop(): void {
-    void this.#worker?.terminate();
-    this.#worker = undefined;
+    void this.#thread?.close();
+    this.#thread = undefined;
   }
 
   /** A process that nobody watches could fill the container. Its successor gets a new thread. */

@@ -1,13 +1,14 @@
 // The SQL engine's thread. It blocks while the log is read, which leaves the process's main thread free for reading and
 // for messages of its parent.
 import { type MessagePort, parentPort, workerData } from 'node:worker_threads';
-import { type DuckDBConnection, DuckDBInstance } from '@duckdb/node-api';
+import { DuckDBInstance } from '@duckdb/node-api';
+import { Channel, type ChannelMessage } from '../../base/index.ts';
 import { boundValues } from './duck/bound-values.ts';
 import { DuckRows } from './duck/duck-rows.ts';
 import { functionsSql } from './duck/functions.ts';
 import { postgresFunctions } from './duck/postgres-functions.ts';
 import { topicScan } from './duck/topic-scan.ts';
-import type { DuckStart, FromDuck, ScanTable, ToDuck } from './duck/types.ts';
+import type { DuckMethods, DuckStart, FromDuck, ScanTable, ToDuck } from './duck/types.ts';
 
 /** Where Chronik's SQL differs from DuckDB's defaults. See docs/internals/sql.md. */
 const DIALECT = [
@@ -59,9 +60,15 @@ for (const setting of [
   await connection.run(`set ${setting}`);
 
 const rows = new DuckRows(connection, tell, start.memoryBytes);
-port.on('message', (message: ToDuck) => {
-  if (message.kind === 'ask') void answer(connection, message);
-  else if (message.kind === 'run') void rows.run(message.run);
+const channel = new Channel((message) => port.postMessage(message), {
+  async ask({ sql, values }) {
+    const reader = await connection.runAndReadAll(sql, ...boundValues(values));
+    return reader.getRows().map((row) => row.map((value) => (value === null ? null : String(value))));
+  },
+} satisfies DuckMethods);
+port.on('message', (message: ToDuck | ChannelMessage) => {
+  if (channel.receive(message)) return;
+  if (message.kind === 'run') void rows.run(message.run);
   else if (message.kind === 'taken') rows.taken();
   else if (message.kind === 'interrupt') rows.interrupt();
   else {
@@ -69,20 +76,3 @@ port.on('message', (message: ToDuck) => {
     for (const table of message.tables) tables.set(table.id, table);
   }
 });
-tell({ kind: 'ready' });
-
-async function answer(
-  connection: DuckDBConnection,
-  { id, sql, values }: ToDuck & { readonly kind: 'ask' },
-): Promise<void> {
-  try {
-    const reader = await connection.runAndReadAll(sql, ...boundValues(values));
-    tell({
-      kind: 'answer',
-      id,
-      rows: reader.getRows().map((row) => row.map((value) => (value === null ? null : String(value)))),
-    });
-  } catch (error) {
-    tell({ kind: 'answer', id, error: (error as Error).message });
-  }
-}

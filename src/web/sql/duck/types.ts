@@ -83,21 +83,20 @@ export interface DuckRun {
   readonly file: string;
 }
 
+export interface DuckMethods {
+  ask(statement: {
+    readonly sql: string;
+    readonly values: readonly Parameter[];
+  }): Promise<readonly (readonly (string | null)[])[]>;
+}
+
 export type ToDuck =
-  | { readonly kind: 'ask'; readonly id: number; readonly sql: string; readonly values: readonly Parameter[] }
   | { readonly kind: 'tables'; readonly tables: readonly ScanTable[] }
   | { readonly kind: 'run'; readonly run: DuckRun }
   | { readonly kind: 'taken' }
   | { readonly kind: 'interrupt' };
 
 export type FromDuck =
-  | { readonly kind: 'ready' }
-  | {
-      readonly kind: 'answer';
-      readonly id: number;
-      readonly rows?: readonly (readonly unknown[])[];
-      readonly error?: string;
-    }
   | {
       readonly kind: 'scan';
       readonly table: number;

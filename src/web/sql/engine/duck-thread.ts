@@ -1,6 +1,5 @@
-import { type MessagePort, Worker } from 'node:worker_threads';
-import { workerFile } from '../../../base/index.ts';
-import { type DuckStart, type FromDuck, type ScanTable, Signal, type ToDuck } from '../duck/types.ts';
+import { Thread, workerFile } from '../../../base/index.ts';
+import { type DuckMethods, type DuckStart, type FromDuck, type ScanTable, Signal, type ToDuck } from '../duck/types.ts';
 import { UTC_SQL, zoneSql } from '../duck/zone.ts';
 import type { Parameter } from '../messages.ts';
 import { unknownZone } from '../time-zone.ts';
@@ -10,11 +9,10 @@ export class DuckError extends Error {}
 
 /** The thread with the SQL engine. */
 export class DuckThread {
-  readonly #worker: Worker;
+  /** Rejects if the engine cannot start. */
+  readonly ready: Promise<void>;
+  readonly #thread: Thread<DuckMethods, FromDuck>;
   readonly #signal: Int32Array<SharedArrayBuffer>;
-  readonly #answers = new Map<number, PromiseWithResolvers<readonly (readonly (string | null)[])[]>>();
-  readonly #ready = Promise.withResolvers<void>();
-  #lastId = 0;
   #timeZone: string | undefined;
   #isPostgres = false;
   /** Receives the messages of the running query. */
@@ -23,43 +21,24 @@ export class DuckThread {
   constructor(start: Omit<DuckStart, 'signal'>) {
     const signal = new SharedArrayBuffer(Signal.length * 4);
     this.#signal = new Int32Array(signal);
-    this.#worker = new Worker(workerFile('web/sql/duck'), { workerData: { ...start, signal } satisfies DuckStart });
-    this.#worker.on('message', (message: FromDuck) => {
-      if (message.kind === 'ready') this.#ready.resolve();
-      else if (message.kind !== 'answer') this.onMessage(message);
-      else if (message.error === undefined)
-        this.#answers.get(message.id)?.resolve(message.rows as readonly (readonly (string | null)[])[]);
-      else this.#answers.get(message.id)?.reject(new DuckError(message.error));
-    });
     let isReady = false;
-    this.#ready.promise.then(
-      () => {
-        isReady = true;
-      },
-      () => {},
-    );
-    this.#worker.on('error', (error: Error) => {
-      this.#ready.reject(new Error(`the SQL engine can't start: ${error.message}`, { cause: error }));
-      // The process cannot continue without this thread.
-      if (isReady) process.exit(1);
+    this.#thread = new Thread({
+      program: () => ({ file: workerFile('web/sql/duck'), workerData: { ...start, signal } satisfies DuckStart }),
+      onMessage: (message) => this.onMessage(message),
+      // A new thread would lack the views and settings of this one.
+      onEnd: (cause) =>
+        isReady ? process.exit(1) : new Error(`the SQL engine can't start: ${cause?.message}`, { cause }),
     });
-  }
-
-  get ready(): Promise<void> {
-    return this.#ready.promise;
+    this.ready = this.#thread.call('ask', { sql: 'select 1', values: [] }).then(() => {
+      isReady = true;
+    });
   }
 
   /** Runs a short internal statement and returns its rows as strings. Throws DuckError. */
-  async ask(sql: string, values: readonly Parameter[] = []): Promise<readonly (readonly (string | null)[])[]> {
-    const id = ++this.#lastId;
-    const answer = Promise.withResolvers<readonly (readonly (string | null)[])[]>();
-    this.#answers.set(id, answer);
-    this.#send({ kind: 'ask', id, sql, values });
-    try {
-      return await answer.promise;
-    } finally {
-      this.#answers.delete(id);
-    }
+  ask(sql: string, values: readonly Parameter[] = []): ReturnType<DuckMethods['ask']> {
+    return this.#thread.call('ask', { sql, values }).catch((error: Error) => {
+      throw new DuckError(error.message);
+    });
   }
 
   /** The type of the timestamp columns of topics. */
@@ -110,7 +89,7 @@ export class DuckThread {
     Atomics.notify(this.#signal, Signal.messages);
   }
 
-  #send(message: ToDuck, transfer: readonly MessagePort[] = []): void {
-    this.#worker.postMessage(message, transfer);
+  #send(message: ToDuck): void {
+    this.#thread.tell(message);
   }
 }
