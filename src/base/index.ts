@@ -75,7 +75,7 @@ export { ProtobufError, ProtobufReader } from './protobuf-reader.ts';
 export { type Random, randomBelow, systemRandom } from './random.ts';
 export { Rates } from './rates.ts';
 export { SmallCopies } from './small-copies.ts';
-export { FairSteps, runInSteps, Steps } from './steps.ts';
+export { FairSteps, LongSteps, runInSteps, Steps } from './steps.ts';
 export { strictText } from './strict-text.ts';
 export type { Symptom, SymptomKind } from './symptom.ts';
 export { Thread } from './thread.ts';

@@ -1,4 +1,4 @@
-import type { Clock } from './clock.ts';
+import { type Clock, systemClock } from './clock.ts';
 import { STEP_MS, TurnBudget } from './turn-budget.ts';
 
 /**
@@ -28,8 +28,13 @@ export class Steps {
     this.#startMs = this.clock.monotonicMs();
   }
 
+  /** The time of the current step so far. */
+  get usedMs(): number {
+    return this.clock.monotonicMs() - this.#startMs;
+  }
+
   get isOver(): boolean {
-    return this.clock.monotonicMs() - this.#startMs >= this.stepMs;
+    return this.usedMs >= this.stepMs;
   }
 
   /** Resolves in a later turn of the event loop, and begins the next step. */
@@ -50,6 +55,15 @@ export class FairSteps extends Steps {
     const resume = (this.clock.turns ?? new TurnBudget()).pause(kind, this.clock.monotonicMs());
     await super.next();
     this.stepMs = resume(this.clock.monotonicMs());
+  }
+}
+
+/** Steps in the web process and in threads. They are longer, since no heartbeat of Raft waits there. */
+export class LongSteps extends Steps {
+  protected override stepMs = 10;
+
+  constructor() {
+    super(systemClock, setImmediate);
   }
 }
 

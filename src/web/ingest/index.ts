@@ -15,4 +15,3 @@ export type {
   Template,
   TopicPlan,
 } from './setup/types.ts';
-export { Turns } from './turns.ts';

@@ -1,5 +1,6 @@
-import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { AcceptedMark, RecordSide, SchemaAnswer, SchemaQuestion, SchemaRule } from '../../api/index.ts';
+import { LongSteps } from '../../base/index.ts';
 import { type SchemaMark, strictMark } from '../../decoding/index.ts';
 import { RecordsError } from '../../protocol/index.ts';
 import type { SchemaState, SchemaStore } from '../registry/index.ts';
@@ -18,8 +19,6 @@ const MARKS_MAX = 1_000;
 const MARK_BYTES_MAX = 64;
 /** Time spent on one batch, without waiting for others. */
 const BATCH_MS_MAX = 10_000;
-/** After this time, the batches of other producers get their turn. */
-const TURN_MS = 10;
 /** A new leader of the schemas' topic needs a moment until it knows that the last change is committed. */
 const SECOND_LOOK_MS = 100;
 
@@ -102,7 +101,7 @@ class BatchCheck {
   async run(): Promise<this> {
     let batchIndex = 0;
     let spentMs = 0;
-    let turnMs = performance.now();
+    const steps = new LongSteps();
     try {
       for (const record of recordSides(this.#batch)) {
         if (spentMs > BATCH_MS_MAX) {
@@ -112,11 +111,9 @@ class BatchCheck {
         const message = await this.#faultOf(record);
         if (message !== undefined && this.faults.push({ batchIndex, message }) === FAULTS_MAX) return this;
         batchIndex++;
-        const tookMs = performance.now() - turnMs;
-        if (tookMs < TURN_MS) continue;
-        spentMs += tookMs;
-        await setImmediate();
-        turnMs = performance.now();
+        if (!steps.isOver) continue;
+        spentMs += steps.usedMs;
+        await steps.next();
       }
     } catch (error) {
       if (!(error instanceof RecordsError)) throw error;

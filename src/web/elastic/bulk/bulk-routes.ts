@@ -1,9 +1,10 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import { LongSteps } from '../../../base/index.ts';
 import { KafkaError } from '../../../client/index.ts';
 import type { SentRecord } from '../../../json-records/index.ts';
 import { ErrorCode } from '../../../protocol/index.ts';
 import { requestUtf8 } from '../../api/index.ts';
-import { BODY_BYTES_MAX, type Delivery, finalRefusal, Turns } from '../../ingest/index.ts';
+import { BODY_BYTES_MAX, type Delivery, finalRefusal } from '../../ingest/index.ts';
 import { SearchError } from '../../search/index.ts';
 import { ANSWERS } from '../answer-schemas.ts';
 import { sendJson } from '../elastic.ts';
@@ -97,7 +98,7 @@ async function collect(
   pipelines: RequestPipelines,
 ): Promise<Item[]> {
   const items: Item[] = [];
-  const turns = new Turns();
+  const steps = new LongSteps();
   for (const { action, document, time } of bulkItems(body ?? Buffer.alloc(0))) {
     const index = action.index ?? params.topic ?? '';
     const pipeline = action.pipeline ?? (query.pipeline || '_none');
@@ -119,7 +120,7 @@ async function collect(
       };
       items.push({ action, index: delivery.topic, to: delivery, position: delivery.add(record) });
     }
-    if (turns.isOver()) await turns.next();
+    if (steps.isOver) await steps.next();
   }
   if (items.length === 0) throw new SearchError('the request has no actions', 'action_request_validation_exception');
   // This is another kind of file, such as documents without actions.

@@ -1,8 +1,7 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import { checkJsonLimits, HttpError, ProtobufError } from '../../../base/index.ts';
+import { checkJsonLimits, HttpError, LongSteps, ProtobufError } from '../../../base/index.ts';
 import { type MakeWebModule, requestUtf8, statusOf, unpacked, type WebHost } from '../../api/index.ts';
 import { BODY_BYTES_MAX, Delivery } from '../delivery.ts';
-import { Turns } from '../turns.ts';
 import { jsonLogs } from './json.ts';
 import { logJson, type ReadLog, timeMsOf } from './log-record.ts';
 import { protobufAnswer, protobufLogs, protobufStatus } from './protobuf.ts';
@@ -53,14 +52,14 @@ function otlpRoutes(app: FastifyInstance, { logger }: WebHost): void {
 async function takeLogs(request: Request, reply: FastifyReply): Promise<object> {
   const topic = String(request.headers[TOPIC_HEADER] ?? DEFAULT_TOPIC);
   if (!/^[\w.-]{1,249}$/.test(topic)) throw new HttpError(400, `the header ${TOPIC_HEADER} must name one topic`);
-  const turns = new Turns();
+  const steps = new LongSteps();
   let delivery: Delivery | undefined;
   let [rejected, reason] = [0, ''];
   const reject = ({ message }: Error): void => {
     if (rejected++ === 0) reason = message;
   };
   for (const { record, origin } of logsOf(request)) {
-    if (turns.isOver()) await turns.next();
+    if (steps.isOver) await steps.next();
     request.reserveMemory(RECORD_BYTES);
     if (record instanceof Error) {
       reject(record);

@@ -1,9 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { LongSteps } from '../../../base/index.ts';
 import type { FairLimiter, UserName } from '../../api/index.ts';
 import type { FilterMatcher } from '../filter/make-filter.ts';
 import type { FoundRecord } from './found-record.ts';
-
-const TURN_MS = 10;
 
 /**
  * The filters of tails run on the thread that serves all requests. So users take turns, and a full turn is followed by a
@@ -17,12 +16,11 @@ export async function filteredInTurns(
   const matching: FoundRecord[] = [];
   let at = 0;
   const turn = async (): Promise<void> => {
-    const startMs = performance.now();
+    const step = new LongSteps();
     while (at < records.length && !signal.aborted) {
       const found = records[at++]!;
       if (await matcher.match(found.record, found.partition)) matching.push(found);
-      const usedMs = performance.now() - startMs;
-      if (usedMs >= TURN_MS) return sleep(usedMs);
+      if (step.isOver) return sleep(step.usedMs);
     }
   };
   while (at < records.length && !signal.aborted) await turns.run(user, turn);

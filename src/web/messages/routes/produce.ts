@@ -1,9 +1,9 @@
 import type { FastifyInstance, FastifyRequest } from 'fastify';
-import { counted, HttpError } from '../../../base/index.ts';
+import { counted, HttpError, LongSteps } from '../../../base/index.ts';
 import { existingTopics } from '../../../client/index.ts';
 import { type CsvFile, type CsvOptions, NO_RULES, Outbox, readCsv, topicRules } from '../../../json-records/index.ts';
 import { disconnectSignal, statusOf, type WebServices } from '../../api/index.ts';
-import { BODY_BYTES_MAX, openTopic, Turns } from '../../ingest/index.ts';
+import { BODY_BYTES_MAX, openTopic } from '../../ingest/index.ts';
 import type { MessagesContext } from '../context.ts';
 import { NamedSends } from '../writing/named-sends.ts';
 import { RecordReader } from '../writing/record-reader.ts';
@@ -158,13 +158,13 @@ function sendRoute(app: FastifyInstance, context: MessagesContext, sends: NamedS
       const rules = needsRules ? await topicRules(services.kafka, topic) : NO_RULES;
       const outbox = new Outbox(topic, input.partitions ?? 1, { rules: rules ?? NO_RULES });
       const work = async (signal: AbortSignal): Promise<object> => {
-        const turns = new Turns();
+        const steps = new LongSteps();
         let count = 0;
         for await (const { record, place } of input.records) {
           request.reserveMemory(outbox.add(record, place));
           count++;
-          if (!turns.isOver()) continue;
-          await turns.next();
+          if (!steps.isOver) continue;
+          await steps.next();
           if (signal.aborted) throw new HttpError(409, 'the request was cancelled before it stored a record');
         }
         if (count === 0) throw new HttpError(400, 'the request has no records');

@@ -1,6 +1,5 @@
-import { setImmediate as nextTurn } from 'node:timers/promises';
 import { LRUCache } from 'lru-cache';
-import { isMissingPath } from '../../../base/index.ts';
+import { isMissingPath, LongSteps } from '../../../base/index.ts';
 import type { SearchablePartition } from '../../api/index.ts';
 import type { ScanRange } from '../../scan/index.ts';
 import { epochAt, hasDiverged, partsIn } from './names.ts';
@@ -19,8 +18,6 @@ const summaries = new LRUCache<string, Summary>({
   maxSize: 150_000,
   sizeCalculation: ({ schemas }) => 1 + schemas.length,
 });
-/** Time after which the other queries of this thread get a turn. */
-const TURN_MS = 10;
 
 /** A part, with those of its offsets that a query needs. */
 export interface UsablePart extends ScanRange {
@@ -51,11 +48,11 @@ export async function usableParts(
 ): Promise<UsablePart[]> {
   const byNumber = new Map(partitions.map((each) => [each.partition, each]));
   const found: UsablePart[] = [];
-  let turnMs = performance.now();
+  const steps = new LongSteps();
   for (const range of ranges)
     for (const part of partsFor(byNumber.get(range.partition), range, onInvalid)) {
       found.push(part);
-      if (performance.now() - turnMs > TURN_MS) turnMs = await nextTurn().then(() => performance.now());
+      if (steps.isOver) await steps.next();
     }
   const keys = new Set(found.flatMap(({ summary }) => summary.schemas.map(([key]) => key)));
   const current = new Map(await Promise.all([...keys].map(async (key) => [key, await fingerprintOf(key)] as const)));
