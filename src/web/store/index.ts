@@ -1,5 +1,6 @@
 // What is derived from the logs of searchable topics: see docs/internals/store.md.
-export { type Column, firstNumbers, lookedUp } from './columns/column.ts';
+export { type Column, firstNumbers } from './columns/column.ts';
+export { lookedUp } from './columns/dictionary.ts';
 export type { Chunk } from './columns/pages.ts';
 export {
   columnName,

@@ -76,6 +76,22 @@ function contentOf(rows: RecordRows) {
   ]);
 }
 
+test('a repeated text counts once for the size of a part, unless its column alone is larger', () => {
+  const rows = new RecordRows(0);
+  const texts = Array.from({ length: 70_000 }, (_, at) => (at < 2_000 ? 'x'.repeat(100) : `${at}`));
+  const add = (text: string) => {
+    for (const name of 'abcdefghij') rows.set(name, text);
+    rows.endRow();
+  };
+  texts.slice(0, 2_000).forEach(add);
+  assert.equal(rows.bytes, 2_000 * 104);
+  // With these, too many differ for a dictionary.
+  texts.slice(2_000).forEach(add);
+  const { values, codes } = rows.dataOf(['a'], 'string');
+  assert.deepEqual([codes, texts.map((_, at) => values.at(at))], [undefined, texts]);
+  assert.ok(Math.abs(rows.bytes / (10 * (values as Texts).encoded.length) - 1) < 0.01);
+});
+
 for (let seed = firstSeed(); seed < firstSeed() + seedCount(3); seed++)
   test(`JSON gives the same columns from its bytes as when it is decoded (seed ${seed})`, () => {
     const dice = new Dice(seed);

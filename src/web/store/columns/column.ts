@@ -1,4 +1,5 @@
 import { decodeDeltas } from './deltas.ts';
+import { withoutCodes } from './dictionary.ts';
 import { bitWidth, type ColumnData, decodeRun, type Levels } from './levels.ts';
 import { type Chunk, decodePlain, pageContent, type Values } from './pages.ts';
 import { Texts } from './texts.ts';
@@ -93,22 +94,7 @@ export class Column {
   /** Each value by itself, without codes. */
   all(): ColumnData['values'] {
     const { codes, values } = this;
-    if (codes === undefined)
-      return values instanceof Texts || values instanceof Float64Array ? values : new Float64Array(values);
-    if (!(values instanceof Texts)) return lookedUp(new Float64Array(values), codes, Float64Array);
-    const all = new Texts();
-    for (let at = 0; at < codes.length; at++)
-      all.add(values.view, values.startOf(codes[at]!), values.endOf(codes[at]!));
-    return all;
+    const isWide = values instanceof Texts || values instanceof Float64Array;
+    return withoutCodes({ values: isWide ? values : new Float64Array(values), codes });
   }
-}
-
-export function lookedUp<Numbers extends Int32Array | Float64Array>(
-  values: Exclude<Values, Texts>,
-  codes: Uint8Array | Uint16Array,
-  Type: new (length: number) => Numbers,
-): Numbers {
-  const numbers = new Type(codes.length);
-  for (let at = 0; at < codes.length; at++) numbers[at] = values[codes[at]!]!;
-  return numbers;
 }

@@ -1,9 +1,12 @@
+import type { ColumnData } from './levels.ts';
 import { TextTable } from './text-table.ts';
 import { Texts } from './texts.ts';
 
 const SIZE_MAX = 65_536;
 /** After this many values, a column in which nearly all differ gets no dictionary. */
 const [TRIAL_VALUES, TRIAL_SHARE] = [4_096, 0.98];
+
+type Coded = Pick<ColumnData, 'values' | 'codes'>;
 
 export interface Dictionary {
   readonly values: Texts | Float64Array;
@@ -12,18 +15,38 @@ export interface Dictionary {
 }
 
 /** Undefined if too many values differ. */
-export function dictionaryOf(all: Texts | Float64Array): Dictionary | undefined {
+export function dictionaryOf({ values: all, codes: known }: Coded): Dictionary | undefined {
   if (all.length === 0) return undefined;
-  const codes = new Uint16Array(all.length);
-  const values = all instanceof Texts ? differentTexts(all, codes) : differentNumbers(all, codes);
+  const codes = known ?? new Uint16Array(all.length);
+  const values = known ? all : all instanceof Texts ? differentTexts(all, codes) : differentNumbers(all, codes);
   return values && { values, codes: values.length <= 256 ? new Uint8Array(codes) : codes };
 }
 
-function isTooMany(code: number, at: number, sizeMax: number): boolean {
+/** Each value by itself. */
+export function withoutCodes({ values, codes }: Coded): ColumnData['values'] {
+  if (codes === undefined) return values;
+  if (!(values instanceof Texts)) return lookedUp(values, codes, Float64Array);
+  const all = new Texts();
+  for (let at = 0; at < codes.length; at++) all.add(values.view, values.startOf(codes[at]!), values.endOf(codes[at]!));
+  return all;
+}
+
+export function lookedUp<Numbers extends Int32Array | Float64Array>(
+  values: Uint8Array | Int32Array | Float64Array,
+  codes: Uint8Array | Uint16Array,
+  Type: new (length: number) => Numbers,
+): Numbers {
+  const numbers = new Type(codes.length);
+  for (let at = 0; at < codes.length; at++) numbers[at] = values[codes[at]!]!;
+  return numbers;
+}
+
+/** Whether a column gives up its dictionary when its value number `at` has this code. */
+export function isTooMany(code: number, at: number, sizeMax = SIZE_MAX): boolean {
   return code >= sizeMax || (at >= TRIAL_VALUES && code > at * TRIAL_SHARE);
 }
 
-function differentTexts(texts: Texts, codes: Uint16Array): Texts | undefined {
+function differentTexts(texts: Texts, codes: Dictionary['codes']): Texts | undefined {
   const sizeMax = Math.min(SIZE_MAX, texts.length >> 1);
   const known = new TextTable();
   for (let at = 0; at < texts.length; at++) {
@@ -34,7 +57,7 @@ function differentTexts(texts: Texts, codes: Uint16Array): Texts | undefined {
   return known.texts;
 }
 
-function differentNumbers(numbers: Float64Array, codes: Uint16Array): Float64Array | undefined {
+function differentNumbers(numbers: Float64Array, codes: Dictionary['codes']): Float64Array | undefined {
   const sizeMax = Math.min(SIZE_MAX, Math.ceil(numbers.length / 8));
   const known = new Map<number, number>();
   for (let at = 0, code = 0; at < numbers.length; at++) {

@@ -11,7 +11,10 @@ export interface Levels {
 
 /** A column in memory. Booleans are 0 and 1. */
 export interface ColumnData extends Levels {
+  /** All values, or the different ones if there are `codes`. */
   readonly values: Texts | Float64Array;
+  /** For each value, its position in `values`. */
+  readonly codes?: Uint8Array | Uint16Array | undefined;
 }
 
 /** The levels of a column outside of lists that has no values. */

@@ -56,11 +56,12 @@ export function encodeChunk(kind: Kind, data: ColumnData, depth: number, at: num
   const { repetitions, definitions, values } = data;
   const numbers = values instanceof Texts ? textDigits(kind, values) : numberFacts(kind, values);
   const type = physicalType(kind, numbers);
-  const dictionary = type === 'BOOLEAN' ? undefined : dictionaryOf(values);
+  const dictionary = type === 'BOOLEAN' ? undefined : dictionaryOf(data);
+  const count = data.codes?.length ?? values.length;
   const deltas = dictionary === undefined ? deltasOf(type, values, numbers) : undefined;
   const width = 8 * (dictionary?.codes.BYTES_PER_ELEMENT ?? 2);
   // Searches read numbers and codes in place, which is several times faster than to decompress them.
-  const isCompressed = values.length < definitions.length || (type === 'BYTE_ARRAY' && width > 8);
+  const isCompressed = count < definitions.length || (type === 'BYTE_ARRAY' && width > 8);
   const pieces: Uint8Array[] = [];
   let [length, uncompressedLength] = [0, 0];
   const addPage = (content: Buffer, header: object): number => {
@@ -95,7 +96,7 @@ export function encodeChunk(kind: Kind, data: ColumnData, depth: number, at: num
     },
   });
   const crc = pieces.reduce((before, piece) => crc32c(piece, before), 0);
-  const counts = { entries: definitions.length, values: values.length };
+  const counts = { entries: definitions.length, values: count };
   const chunk = { type, at, length, uncompressedLength, crc, isCompressed, ...counts, dataAt };
   return {
     chunk: { ...chunk, ...(place && { dictionary: place }), ...(deltas && { hasDeltas: true }), ...numbers },

@@ -111,7 +111,7 @@ export function areEqual(a: DataView, aFrom: number, b: DataView, bFrom: number,
 }
 
 /** A copy with twice the room, or with `length` if that is more. */
-export function grown<Numbers extends Int32Array | Float64Array>(numbers: Numbers, length = 0): Numbers {
+export function grown<Numbers extends Uint16Array | Int32Array | Float64Array>(numbers: Numbers, length = 0): Numbers {
   const larger = new (numbers.constructor as new (length: number) => Numbers)(Math.max(2 * numbers.length, length));
   larger.set(numbers);
   return larger;

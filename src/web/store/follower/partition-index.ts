@@ -15,7 +15,7 @@ import type { PartitionState } from './messages.ts';
  */
 export const PURGE_MS = 3_600_000;
 /** Maximum time for which a step reads new records. */
-const STEP_MS = 2_000;
+const STEP_MS = 4_000;
 /**
  * While records keep arriving, steps are this far apart, since a part that needs no merge costs half as much. Queries
  * scan what waits, so the wait is shorter while there are any.

@@ -1,4 +1,5 @@
 import { exactNumber } from '../../../decoding/index.ts';
+import { withoutCodes } from '../columns/dictionary.ts';
 import { type ColumnData, emptyLevels, type Levels } from '../columns/levels.ts';
 import {
   commonShape,
@@ -56,7 +57,7 @@ export function mergedRows(all: readonly Rows[]): Rows {
       return {
         repetitions: Buffer.concat(parts.map(({ repetitions }) => repetitions)),
         definitions: Buffer.concat(parts.map(({ definitions }) => definitions)),
-        values: joined(parts.flatMap((part) => ('values' in part ? [(part as ColumnData).values] : []))),
+        values: joined(parts.flatMap((part) => ('values' in part ? [withoutCodes(part as ColumnData)] : []))),
       };
     },
   };
@@ -81,7 +82,7 @@ function addRest(rest: RowBuilder, rows: Rows, columns: readonly ColumnName[]): 
 
 /** Each call adds the leaves of the next row. Decoding all at once would take ten times the column's size. */
 function leavesByRow(rows: Rows, [path, kind]: ColumnName): (rest: RowBuilder) => void {
-  const { repetitions, definitions, values } = rows.dataOf(path, kind);
+  const { repetitions, definitions, values, codes } = rows.dataOf(path, kind);
   const defined = 2 * listDepth(path) + 1;
   // U+FFFD cannot be told from the surrogate that it has replaced.
   const isAltered = kind === 'string' && shapeAt(rows.shape, path)!.isAltered === true;
@@ -89,7 +90,8 @@ function leavesByRow(rows: Rows, [path, kind]: ColumnName): (rest: RowBuilder) =
   return (rest) => {
     do {
       if (definitions[at] !== defined) continue;
-      const value = values.at(next++)!;
+      const value = values.at(codes?.[next] ?? next)!;
+      next++;
       rest.addToRest(isAltered ? String(value).replaceAll('\ufffd', '\ud800') : leafOf(kind, value));
     } while (++at < definitions.length && repetitions[at] !== 0);
   };

@@ -42,7 +42,7 @@ export interface Undecoded {
 export interface Description extends Origin {
   readonly format: number;
   readonly rowCount: number;
-  /** Estimated size of the values without compression. */
+  /** Estimated size of the values, with repeated texts counted once; at least that of the largest column with all of them. */
   readonly bytes: number;
   /** The first key and value that could not be decoded. */
   readonly undecoded: Readonly<Partial<Record<'key' | 'value', Undecoded>>>;

@@ -3,6 +3,7 @@ import { crc32c } from '@node-rs/crc32';
 import { ByteWriter } from 'hyparquet-writer/src/bytewriter.js';
 import { writeMetadata } from 'hyparquet-writer/src/metadata.js';
 import { Analyzer } from '../../values/index.ts';
+import { withoutCodes } from '../columns/dictionary.ts';
 import type { ColumnData } from '../columns/levels.ts';
 import { type Chunk, encodeChunk, type Section } from '../columns/pages.ts';
 import {
@@ -69,6 +70,11 @@ function writeAll(path: string, pieces: readonly Uint8Array[]): void {
   }
 }
 
+/** Different texts can stand for the same number, so these get a dictionary of their own. */
+function withValues({ codes, ...levels }: ColumnData, values: Float64Array): ColumnData {
+  return { ...levels, values: withoutCodes({ values, codes }) };
+}
+
 /** The columns of a row or of a list's item, which Parquet calls a group. */
 interface Group {
   readonly element: SchemaElement;
@@ -106,9 +112,9 @@ class Layout {
       const data = this.#rows.dataOf(path, kind);
       const times = kind === 'string' ? timesOf(data.values as Texts) : undefined;
       add(kind, data, kind === 'string' && times?.hasText !== false && SEARCHED.includes(path[0]!));
-      if (times !== undefined) add('micros', { ...data, values: times.micros });
+      if (times !== undefined) add('micros', withValues(data, times.micros));
       if (times?.hasZones === true) shape.hasZones = true;
-      if (times?.nanos.some((each) => each > 0) === true) add('nanos', { ...data, values: times.nanos });
+      if (times?.nanos.some((each) => each > 0) === true) add('nanos', withValues(data, times.nanos));
     }
     if (fields !== undefined)
       shape.fields = fields.map(([name, each]) => [name, this.#field(each, [...path, name], group)]);

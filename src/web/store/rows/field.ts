@@ -1,15 +1,28 @@
+import { isTooMany, withoutCodes } from '../columns/dictionary.ts';
+import type { ColumnData } from '../columns/levels.ts';
 import type { Shape, ValueKind } from '../columns/shape.ts';
-import { grown, Texts } from '../columns/texts.ts';
+import { TextTable } from '../columns/text-table.ts';
+import { grown, type Texts } from '../columns/texts.ts';
+
+/** The size of a dictionary's code, and of the length before a text. */
+const [CODE_BYTES, LENGTH_BYTES] = [2, 4];
 
 /** Values of one kind with their slots: the number of the row, or of the item among all items of a field's lists. */
 export class Cells {
   count = 0;
   slots = new Int32Array(8);
   #numbers = new Float64Array(8);
+  /** The size of all texts, each by itself. */
+  textBytes = 0;
+  /** Texts are kept once each, with their codes, until too many differ. */
+  #dictionary: TextTable | undefined;
+  #codes = new Uint16Array(8);
   #texts: Texts | undefined;
 
-  get values(): Texts | Float64Array {
-    return this.#texts ?? this.#numbers.subarray(0, this.count);
+  get data(): Pick<ColumnData, 'values' | 'codes'> {
+    if (this.#dictionary === undefined) return { values: this.#texts ?? this.#numbers.subarray(0, this.count) };
+    const coded = { values: this.#dictionary.texts, codes: this.#codes.subarray(0, this.count) };
+    return 2 * coded.values.length <= this.count ? coded : { values: withoutCodes(coded) };
   }
 
   addNumber(slot: number, value: number): void {
@@ -18,11 +31,28 @@ export class Cells {
     this.#addSlot(slot);
   }
 
-  /** The caller adds one text to the result. */
-  addText(slot: number): Texts {
+  /** Returns by how many bytes the column has grown. */
+  addText(slot: number, source: DataView, from: number, to: number): number {
+    const [at, bytes] = [this.count, LENGTH_BYTES + to - from];
     this.#addSlot(slot);
-    this.#texts ??= new Texts();
-    return this.#texts;
+    this.textBytes += bytes;
+    if (this.#texts !== undefined) {
+      this.#texts.add(source, from, to);
+      return bytes;
+    }
+    this.#dictionary ??= new TextTable();
+    const { texts } = this.#dictionary;
+    const known = texts.length;
+    const code = this.#dictionary.numberOf(source, from, to);
+    if (isTooMany(code, at)) {
+      this.#texts = withoutCodes({ values: texts, codes: this.#codes.subarray(0, at) }) as Texts;
+      this.#texts.add(source, from, to);
+      this.#dictionary = undefined;
+      return Math.max(0, this.textBytes - texts.encoded.length - CODE_BYTES * at) + bytes;
+    }
+    if (at === this.#codes.length) this.#codes = grown(this.#codes);
+    this.#codes[at] = code;
+    return code < known ? CODE_BYTES : CODE_BYTES + bytes;
   }
 
   #addSlot(slot: number): void {

@@ -106,11 +106,7 @@ export class JsonRows {
       const slot = slots[level]!;
       if (kind === TEXT) {
         const from = numbers[at]! | 0;
-        field!
-          .cellsOf('string')
-          .addText(slot)
-          .add(this.#memory, this.#start + from, this.#start + ends[at]!);
-        size += 4 + ends[at]! - from;
+        rows.addBytes(field!.cellsOf('string'), slot, this.#memory, this.#start + from, this.#start + ends[at]!);
       } else if (kind <= OBJECT) {
         field!.cellsOf(KINDS[kind]!).addNumber(slot, numbers[at]!);
         size += 4;
@@ -120,7 +116,7 @@ export class JsonRows {
       } else if (kind === ITEM) slots[level + 1] = field!.itemCount++;
       else rows.add(field!, this.#decoded[at]!, slot, depth);
     }
-    rows.bytes += size;
+    rows.keptBytes += size;
   }
 
   #note(name: Name, kind: number, number: number): void {

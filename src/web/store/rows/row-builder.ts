@@ -12,6 +12,7 @@ import {
   shapeAt,
   type ValueKind,
 } from '../columns/shape.ts';
+import { Texts } from '../columns/texts.ts';
 import { type Cells, Field } from './field.ts';
 
 /** The largest double that 64 bits hold. */
@@ -36,8 +37,9 @@ interface Slots extends Levels {
 export class RowBuilder {
   readonly shape = new Field();
   rowCount = 0;
-  /** See Description. */
-  bytes = 0;
+  /** The size of the values as they are kept. */
+  keptBytes = 0;
+  #widestBytes = 0;
   /** Some field has the gap `all`. It keeps its earlier values until a merge moves them to REST. */
   hasLeftOut = false;
   #fieldCount = 0;
@@ -45,6 +47,13 @@ export class RowBuilder {
   /** The values of the current row that have no columns. */
   readonly #rest: unknown[] = [];
   #hasVector = false;
+  /** The last string, as bytes. */
+  readonly #encoded = new Texts();
+
+  /** See Description. A merge, and a column that gives up its dictionary, need the room for all texts of one column. */
+  get bytes(): number {
+    return Math.max(this.keptBytes, this.#widestBytes);
+  }
 
   /** Sets a top-level field of the current row. */
   set(name: string, value: unknown): void {
@@ -85,7 +94,7 @@ export class RowBuilder {
         definitions[at] = defined;
         next++;
       }
-    return { repetitions, definitions, values: own.values };
+    return { repetitions, definitions, ...own.data };
   }
 
   /** `slot`: see `Cells`. */
@@ -114,13 +123,21 @@ export class RowBuilder {
 
   #addNumber(field: Field, kind: ValueKind, value: number, slot: number): void {
     field.cellsOf(kind).addNumber(slot, value);
-    this.bytes += 4;
+    this.keptBytes += 4;
   }
 
   #addText(field: Field, kind: ValueKind, text: string, slot: number): void {
     if (!text.isWellFormed()) field.isAltered = true;
-    field.cellsOf(kind).addText(slot).addString(text);
-    this.bytes += 4 + text.length;
+    const encoded = this.#encoded;
+    encoded.length = 0;
+    encoded.addString(text);
+    this.addBytes(field.cellsOf(kind), slot, encoded.view, encoded.startOf(0), encoded.endOf(0));
+  }
+
+  /** Adds a text that is in UTF-8. */
+  addBytes(cells: Cells, slot: number, source: DataView, from: number, to: number): void {
+    this.keptBytes += cells.addText(slot, source, from, to);
+    if (cells.textBytes > this.#widestBytes) this.#widestBytes = cells.textBytes;
   }
 
   #addList(field: Field, items: readonly unknown[], slot: number, depth: number): void {
@@ -130,7 +147,7 @@ export class RowBuilder {
       this.#fieldCount++;
     }
     field.lists.addNumber(slot, items.length);
-    this.bytes += 4 + items.length;
+    this.keptBytes += 4 + items.length;
     for (const item of items) {
       if (item !== null && item !== undefined) this.add(field.item, item, field.itemCount, depth + 1);
       field.itemCount++;
@@ -186,7 +203,7 @@ export class RowBuilder {
 function itemSlots(outer: Slots, { lists, itemCount }: Field, depth: number): Slots {
   const size = outer.slots.length + itemCount;
   const [repetitions, definitions, slots] = [new Uint8Array(size), new Uint8Array(size), new Int32Array(size).fill(-1)];
-  const lengths = lists.values as Float64Array;
+  const lengths = lists.data.values as Float64Array;
   let [count, list, item] = [0, 0, 0];
   for (let at = 0; at < outer.slots.length; at++) {
     const length = list < lists.count && outer.slots[at] === lists.slots[list] ? lengths[list++]! : -1;
