@@ -11,6 +11,7 @@ export {
   describeTopic,
   inheritedListValue,
 } from './describe.ts';
+export { DOCUMENT_IDS, documentIdsOf } from './document-ids.ts';
 export { decodeText } from './file-text.ts';
 export { type PartitionTerm, type PartitionTransform, parsePartitionBy } from './iceberg.ts';
 export { jaasFileOf } from './java-options.ts';

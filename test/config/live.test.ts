@@ -221,9 +221,9 @@ describe('described settings', () => {
     assert.equal(limits({ 'write.caching': 'false' }), undefined);
   });
 
-  it('all 55 topic settings are described, with documentation', () => {
+  it('all 56 topic settings are described, with documentation', () => {
     const rows = describeTopic(new ServerConfig(), new Map(), null);
-    assert.equal(rows.length, 55);
+    assert.equal(rows.length, 56);
     assert.ok(rows.every((row) => row.documentation.length > 10 && row.source === ConfigSource.Default));
   });
 

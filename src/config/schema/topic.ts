@@ -191,6 +191,11 @@ export const topicSettings: readonly Setting[] = [
     false,
     'True has the effect of searchable=true, whatever that is set to. It is the name in the Rust server of the same name, whose other columnar.* settings are refused.',
   ),
+  boolean(
+    'document.ids',
+    false,
+    'Whether search and SQL count only the newest document of each _id. The first document with an id sets it to true, unless it is set to false.',
+  ),
   int('segment.bytes', 1_073_741_824, 'Size at which a segment is closed and a new one is started.', {
     min: 1_048_576,
   }),

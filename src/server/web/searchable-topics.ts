@@ -2,6 +2,7 @@ import type { VectorTrouble } from '../../api/index.ts';
 import { answersReaders } from '../../broker/index.ts';
 import {
   analyzerName,
+  documentIdsOf,
   hasVectors,
   isSearchable,
   type LiveConfig,
@@ -94,6 +95,7 @@ export class SearchableTopics {
       to,
       isExact,
       isCompacted,
+      hasIds: documentIdsOf(this.#metadata.topic(topic)!.configs) === true,
       readable: answersReaders(partition) && to === status.highWatermark ? { from, to } : undefined,
       flushedOffset: log.flushedOffset,
       dataDir: this.#dataDir,

@@ -1,5 +1,5 @@
 import { namePattern } from '../../base/index.ts';
-import type { LiveConfig } from '../../config/index.ts';
+import { DOCUMENT_IDS, documentIdsOf, type LiveConfig, ResourceType } from '../../config/index.ts';
 import { type Controller, type Metadata, PrivateResource, PrivateStore } from '../../metadata/index.ts';
 import type { SetupQuestions } from '../../web/api/index.ts';
 import type { WebAnswers } from './process.ts';
@@ -30,6 +30,12 @@ export function setupAnswers(sources: {
     },
     async changeSetups(changes) {
       await store.put(RESOURCE, changes);
+      return null;
+    },
+    documentIds: (topic) => documentIdsOf(metadata.topic(topic)?.configs ?? new Map()),
+    async useDocumentIds(topic) {
+      const options = { validateOnly: false, basis: new Map([[DOCUMENT_IDS, null]]) };
+      await sources.controller.alterConfigs(ResourceType.Topic, topic, new Map([[DOCUMENT_IDS, 'true']]), options);
       return null;
     },
     topicTimes: (patterns) =>

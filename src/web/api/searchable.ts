@@ -8,7 +8,7 @@ export function indexFolder(dataDir: string): string {
 }
 
 export function hasIndexes(dataDir: string): boolean {
-  return globSync(['search/*-[0-9]*', 'vectors/*'], { cwd: dataDir }).length > 0;
+  return globSync(['search/*-[0-9]*', 'search/marks/*', 'vectors/*'], { cwd: dataDir }).length > 0;
 }
 
 /** A partition with a replica on this node, of a topic with a full-text index. */
@@ -32,6 +32,8 @@ export interface SearchablePartition {
   /** False if compaction elsewhere can remove records without a change of `revision`: each node compacts by itself. */
   readonly isExact: boolean;
   readonly isCompacted: boolean;
+  /** The setting `document.ids`. */
+  readonly hasIds?: boolean;
   /** The offsets that consumers can read, if the leader has told them and no transaction is open. Saves ListOffsets. */
   readonly readable?: { readonly from: number; readonly to: number } | undefined;
 }

@@ -20,6 +20,10 @@ export interface SetupQuestions {
     readonly parameter: readonly (readonly [key: string, text: string | null])[];
     readonly answer: null;
   };
+  /** The setting `document.ids` of a topic; null if it is not set. */
+  readonly documentIds: { readonly parameter: string; readonly answer: boolean | null };
+  /** Sets it to true unless it is set, for a topic to which a user has written a document with an id. */
+  readonly useDocumentIds: { readonly parameter: string; readonly answer: null };
   /** Time settings of the topics that match these names or patterns. A shipper may rarely describe settings. */
   readonly topicTimes: { readonly parameter: readonly string[]; readonly answer: readonly TopicTimes[] };
 }

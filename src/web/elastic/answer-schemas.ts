@@ -111,6 +111,13 @@ export const ANSWERS = {
   },
   source: answers('The record.', source),
   appended: answers('The record was appended.', object({ ...place, ...version, result: text, _shards: shards }), 201),
+  indexed: {
+    ...answers('The document is new.', object({ ...place, ...version, result: text, _shards: shards }), 201),
+    ...answers(
+      'The document replaces one with its id.',
+      object({ ...place, ...version, result: text, _shards: shards }),
+    ),
+  },
   bulk: answers(
     'An item for each action, in order, under the name of the action. Refused ones have an error.',
     object(

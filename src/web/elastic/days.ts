@@ -1,6 +1,7 @@
 import type { WebServices } from '../api/index.ts';
 import type { JsonObject } from '../search/index.ts';
-import { DOCUMENT_HEADER, dailyNames, matchesPattern, partsOf, SearchError } from '../search/index.ts';
+import { dailyNames, matchesPattern, partsOf, SearchError } from '../search/index.ts';
+import { DOCUMENT_HEADER } from '../values/index.ts';
 
 const DAY_FIELD = `headers.${DOCUMENT_HEADER}.keyword`;
 

@@ -2,33 +2,45 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { checkJsonLimits } from '../../base/index.ts';
 import { disconnectSignal } from '../api/index.ts';
 import type { SearchEngine } from '../search/index.ts';
-import { idOf, parseBody, placeOf, SearchError } from '../search/index.ts';
+import { idOf, parseBody, SearchError } from '../search/index.ts';
 import { ANSWERS } from './answer-schemas.ts';
 import { timeIn } from './bulk/bulk-lines.ts';
+import { Documents } from './bulk/documents.ts';
 import { IndexTargets } from './bulk/index-targets.ts';
 import { sendJson } from './elastic.ts';
 import { requestBody } from './search-parameters.ts';
 
-type Append = FastifyRequest<{ Params: { topic: string }; Querystring: { routing?: string } }>;
+type Append = FastifyRequest<{
+  Params: { topic: string; id?: string };
+  Querystring: { routing?: string; op_type?: string };
+}>;
 
 const idParameters = {
   type: 'object',
-  properties: { topic: { type: 'string' }, id: { type: 'string', description: 'topic-partition-offset' } },
+  properties: {
+    topic: { type: 'string' },
+    id: { type: 'string', description: 'The id that the document was given, or topic-partition-offset' },
+  },
 } as const;
 
 /** Single documents: reading one by its id, and appending one to its topic. */
 export function documentRoutes(app: FastifyInstance, engine: SearchEngine): void {
   const tags = ['Search'];
   const config = { parameters: ['_source', '_source_includes', '_source_excludes', 'realtime', 'refresh'] };
-  const find = async (topic: string, id: string, reply: FastifyReply): Promise<string | undefined> => {
+  const find = async (
+    topic: string,
+    id: string,
+    reply: FastifyReply,
+  ): Promise<{ source: string; offset: number } | undefined> => {
     const { services, query } = reply.request as FastifyRequest<{ Querystring: Readonly<Record<string, string>> }>;
-    if (placeOf(id)?.topic !== topic) return undefined;
     const { realtime: _, refresh: __, ...filter } = query;
     const search = await engine.prepare(services, topic, requestBody(filter, { query: { ids: { values: [id] } } }));
     await engine.run(search, disconnectSignal(reply));
     const { running } = search;
-    const [hit] = running.findings().hits;
-    if (hit !== undefined) return hit.source ?? '{}';
+    const { hits } = running.findings();
+    // An id that was given can also be the place of another record.
+    const hit = hits.find((each) => each.id === id) ?? hits[0];
+    if (hit !== undefined) return { source: hit.source ?? '{}', offset: hit.offset };
     if (running.isComplete) return undefined;
     const reason = running.failures[0]?.error.message ?? 'the time is up';
     throw new SearchError(`cannot read the record [${id}]: ${reason}`, 'no_shard_available_action_exception', 503);
@@ -38,10 +50,10 @@ export function documentRoutes(app: FastifyInstance, engine: SearchEngine): void
     '/:topic/_doc/:id',
     { schema: { tags, summary: 'A record as a document', params: idParameters, response: ANSWERS.document }, config },
     async ({ params: { topic, id } }, reply) => {
-      const source = await find(topic, id, reply);
+      const found = await find(topic, id, reply);
       const head = `"_index":${JSON.stringify(topic)},"_id":${JSON.stringify(id)}`;
-      if (source === undefined) return sendJson(reply.code(404), `{${head},"found":false}`);
-      const offset = placeOf(id)!.offset;
+      if (found === undefined) return sendJson(reply.code(404), `{${head},"found":false}`);
+      const { source, offset } = found;
       return sendJson(
         reply,
         `{${head},"_version":1,"_seq_no":${offset},"_primary_term":1,"found":true,"_source":${source}}`,
@@ -52,14 +64,9 @@ export function documentRoutes(app: FastifyInstance, engine: SearchEngine): void
     '/:topic/_source/:id',
     { schema: { tags, summary: 'The content of a record', params: idParameters, response: ANSWERS.source }, config },
     async ({ params: { topic, id } }, reply) => {
-      const source = await find(topic, id, reply);
-      if (source === undefined)
-        throw new SearchError(
-          `there is no record [${id}]: ids are topic-partition-offset`,
-          'resource_not_found_exception',
-          404,
-        );
-      return sendJson(reply, source);
+      const found = await find(topic, id, reply);
+      if (found === undefined) throw new SearchError(`there is no record [${id}]`, 'resource_not_found_exception', 404);
+      return sendJson(reply, found.source);
     },
   );
   const querystring = { type: 'object', properties: { routing: { type: 'string', description: 'Key of the record' } } };
@@ -79,14 +86,29 @@ export function documentRoutes(app: FastifyInstance, engine: SearchEngine): void
     },
     (request: Append, reply) => append(request, reply, true),
   );
+  for (const name of ['_doc', '_create'])
+    app.route({
+      method: ['PUT', 'POST'],
+      url: `/:topic/${name}/:id`,
+      schema: {
+        tags,
+        summary: 'Append a document with an id',
+        params: idParameters,
+        response: ANSWERS.indexed,
+        querystring,
+      },
+      config: change,
+      handler: (request: Append, reply) =>
+        append(request, reply, true, name === '_create' || request.query.op_type === 'create'),
+    });
   app.route({
-    method: ['PUT', 'POST', 'DELETE'],
+    method: 'DELETE',
     url: '/:topic/_doc/:id',
     schema: { tags, summary: 'Refused: records never change', hide: true },
     config: { access: 'read', ignoresUnknown: true },
     handler: async () => {
       throw new SearchError(
-        'records never change, and their ids are their places: append a document with POST /{topic}/_doc?routing=KEY or with _bulk, and let a compacted topic keep the newest of each key',
+        'records never change: a document is deleted by retention, or replaced by one with its id',
         'illegal_argument_exception',
       );
     },
@@ -94,7 +116,12 @@ export function documentRoutes(app: FastifyInstance, engine: SearchEngine): void
 }
 
 /** `isDocument`: the record is marked as those of `_bulk` are. */
-async function append(request: Append, reply: FastifyReply, isDocument: boolean): Promise<FastifyReply> {
+async function append(
+  request: Append,
+  reply: FastifyReply,
+  isDocument: boolean,
+  mustBeNew = false,
+): Promise<FastifyReply> {
   const { params, query, body, reserveMemory } = request;
   const text = typeof body === 'string' ? body.replace(/^\ufeff/, '') : '';
   reserveMemory(checkJsonLimits(text));
@@ -103,18 +130,22 @@ async function append(request: Append, reply: FastifyReply, isDocument: boolean)
   if (target instanceof Error) throw target;
   const { delivery, headers, timeOf } = target;
   const { topic } = delivery;
-  const key = query.routing === undefined ? null : Buffer.from(query.routing);
+  const keyText = params.id ?? query.routing;
+  const key = keyText === undefined ? null : Buffer.from(keyText);
   // A daily topic needs the day of each record.
   const isMarked = isDocument || topic !== params.topic;
   const value = Buffer.from(text);
-  delivery.add({ key, value, headers: isMarked ? headers : [], timestamp: timeOf(timeIn(value)) });
-  const outcome = (await delivery.send())[0]!;
+  const record = { key, value, headers: isMarked ? headers : [], timestamp: timeOf(timeIn(value)) };
+  const documents = new Documents(request.services);
+  const placed = documents.add(target, record, params.id, mustBeNew);
+  await documents.send();
+  const outcome = documents.outcomeOf(placed);
   if (outcome instanceof Error) throw outcome;
-  return reply.code(201).send({
+  return reply.code(placed.isUpdate ? 200 : 201).send({
     _index: topic,
-    _id: idOf({ topic, ...outcome }),
+    _id: params.id ?? idOf({ topic, ...outcome }),
     _version: 1,
-    result: 'created',
+    result: placed.isUpdate ? 'updated' : 'created',
     _shards: { total: 1, successful: 1, failed: 0 },
     _seq_no: outcome.offset,
     _primary_term: 1,

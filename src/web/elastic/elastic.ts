@@ -8,7 +8,7 @@ import { COMMON_PARAMETERS } from './search-parameters.ts';
 const JSON_TYPE = /^application\/(?:vnd\.elasticsearch\+)?json/;
 const LINES_TYPE = /^application\/(?:vnd\.elasticsearch\+)?x-ndjson/;
 /** Routes that get their body unparsed: as lines, or to store it. */
-const TAKES_TEXT = /\/_(?:msearch|doc)$|\/events$/;
+const TAKES_TEXT = /\/_(?:msearch|doc)$|\/events$|\/_(?:doc|create)\/:id$/;
 
 /** Adapts routes to Elasticsearch's clients: their content types, the header that they check, and the error format. */
 export function speakElastic(app: FastifyInstance, { logger }: Pick<WebServices, 'logger'>): void {

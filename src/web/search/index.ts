@@ -28,7 +28,6 @@ export { type QueryFilter, queryMatcher, queryProgram } from './record-query.ts'
 export { isObject, type JsonObject, listOf, Options, onlyEntry } from './request/json-object.ts';
 export { SearchError } from './request/search-error.ts';
 export { compileRequest } from './request/search-request.ts';
-export { DOCUMENT_HEADER } from './request/source-filter.ts';
 export { parseBody } from './request/task.ts';
 export { firstFrom } from './table/rows.ts';
 export { durationMs } from './time/calendar.ts';

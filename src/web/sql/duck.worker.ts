@@ -6,6 +6,7 @@ import { Channel, type ChannelMessage } from '../../base/index.ts';
 import { boundValues } from './duck/bound-values.ts';
 import { DuckRows } from './duck/duck-rows.ts';
 import { functionsSql } from './duck/functions.ts';
+import { marksFunction } from './duck/marks-function.ts';
 import { postgresFunctions } from './duck/postgres-functions.ts';
 import { topicScan } from './duck/topic-scan.ts';
 import type { DuckMethods, DuckStart, FromDuck, ScanTable, ToDuck } from './duck/types.ts';
@@ -40,6 +41,7 @@ connection.registerTableFunction(
   topicScan(tables, new Int32Array(start.signal), start.threads, (message, transfer) => tell(message, transfer)),
 );
 connection.registerScalarFunction(postgresFunctions);
+connection.registerScalarFunction(marksFunction(tables));
 for (const setting of DIALECT) await connection.run(`set ${setting}`);
 await connection.run(functionsSql);
 // Keep the buffer of unsent rows small: the engine does not count their strings, which can be far larger.

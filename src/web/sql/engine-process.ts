@@ -40,6 +40,7 @@ export class EngineProcess {
   readonly #watched: WatchRecord;
   #events: Exclude<FromEngine, ChannelMessage>[] = [];
   #onEvent = (): void => {};
+  #querySignal = new AbortController().signal;
   #hasEnded = false;
   #catalogueBytes = 0;
 
@@ -50,7 +51,7 @@ export class EngineProcess {
     this.services = services;
     const methods: EngineQuestions = {
       ...schemaMethods(services.schemas),
-      ...storeAnswers(services),
+      ...storeAnswers(services, () => this.#querySignal),
       source: (topic) => scanSource(services, topic),
       timeFields: (topic) => topicTimeFields(services.host, topic),
     };
@@ -108,6 +109,7 @@ export class EngineProcess {
   async *run(query: EngineQuery, signal: AbortSignal, onFree: () => void): AsyncGenerator<EngineEvent, void> {
     this.isBusy = true;
     this.#events = [];
+    this.#querySignal = signal;
     let isOver = false;
     let isReleased = false;
     const release = (): void => {

@@ -71,6 +71,7 @@ async function open({ address, limits, folder: own, linkFolder }: EngineStart): 
     decoder,
     send,
     findSource,
+    findMarks: (question) => channel.call('marks', question),
     catalog: new Catalog(kafka, findSource, decoder, schemas, (topic) => channel.call('timeFields', topic)),
   };
 }

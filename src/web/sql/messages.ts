@@ -2,8 +2,8 @@ import type { ChannelMessage } from '../../base/index.ts';
 import type { ClusterAddress } from '../../client/index.ts';
 import type { TimeFields } from '../../config/index.ts';
 import type { SchemaMethods } from '../../schemas/index.ts';
-import type { ScanRange, ScanSource } from '../scan/index.ts';
-import type { InvalidFile, StoredPartition } from '../store/index.ts';
+import type { Gap, ScanRange, ScanSource } from '../scan/index.ts';
+import type { InvalidFile, Marks, MarksKind, StoredPartition } from '../store/index.ts';
 
 /**
  * Output format of rows: objects of a JSON array without its brackets, one object per line, CSV, a Parquet file, one
@@ -124,7 +124,23 @@ export interface EngineQuestions extends SchemaMethods, StoreQuestions {
   readonly timeFields: (topic: string) => Promise<TimeFields>;
 }
 
+export interface MarksQuestion {
+  readonly topic: string;
+  readonly kind: MarksKind;
+  /** The offsets of a transaction's snapshot. */
+  readonly pinned: readonly ScanRange[] | undefined;
+}
+
+export interface TopicMarks {
+  readonly marks: Marks;
+  /** The offsets that they were made from. */
+  readonly ranges: readonly ScanRange[];
+  readonly gaps: readonly Gap[];
+}
+
 export interface StoreQuestions {
+  /** Null for `ids` if the topic has none, and for `current` if the engine has to compare the keys itself. */
+  readonly marks: (question: MarksQuestion) => Promise<TopicMarks | null>;
   readonly storedPartitions: (topic: { topic: string; topicId: string }) => Promise<readonly StoredPartition[]>;
   readonly invalidFile: (file: InvalidFile) => Promise<void>;
   readonly storeProblem: (message: string) => Promise<void>;

@@ -17,10 +17,13 @@ export {
   type ValueKind,
 } from './columns/shape.ts';
 export { TextTable } from './columns/text-table.ts';
-export { grown, Texts, viewOf } from './columns/texts.ts';
+export { grown, Texts } from './columns/texts.ts';
 export { DiskBudget } from './follower/disk-budget.ts';
 export { type LogPiece, type LogSource, logRecords } from './follower/log-records.ts';
 export type { HostMethods } from './follower/messages.ts';
+export { findMarks, knownIds } from './marks/marker.ts';
+export type { DocumentId, Marks, MarksKind } from './marks/messages.ts';
+export { hasAllOffsets, NO_OFFSETS, offsetTest } from './marks/offset-set.ts';
 export { epochAt, hasDiverged, namesIn } from './parts/names.ts';
 export { DamagedStoreError, type Description, describePart, PartFile } from './parts/part-file.ts';
 export {

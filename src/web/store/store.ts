@@ -7,7 +7,8 @@ import { schemaMethods } from '../../schemas/index.ts';
 import { hasIndexes, indexFolder, type SearchablePartition, type WebHost } from '../api/index.ts';
 import { DiskBudget } from './follower/disk-budget.ts';
 import type { FromThread, HostMethods, IndexerSetup, PartitionState, ToIndexer } from './follower/messages.ts';
-import { LINK_FOLDER } from './parts/names.ts';
+import type { MarksMethods, MarksSetup } from './marks/messages.ts';
+import { LINK_FOLDER, MARKS_FOLDER, namesIn } from './parts/names.ts';
 import { ROWS_MAX } from './parts/part-list.ts';
 import type { InvalidFile, StoredPartition } from './parts/usable-parts.ts';
 
@@ -17,6 +18,8 @@ const FOLLOW_MS = 400;
 const POLL_INTERVAL_MS = 5_000;
 /** After a query, the index of its topic follows more closely for this long. */
 const QUERIED_MS = 120_000;
+/** The memory for tables of keys, on a node that has enough. */
+const MARKS_BYTES = 512 * 2 ** 20;
 
 /** The index of a topic on this node. */
 export interface IndexStatus {
@@ -33,6 +36,7 @@ export class Store {
   /** For hard links to the parts that SQL queries are reading. */
   readonly linkFolder: string | undefined;
   readonly budget = new DiskBudget();
+  readonly marksThread: StoreThread<MarksMethods>;
   readonly #host: WebHost;
   readonly #setup: IndexerSetup | undefined;
   #partitions: readonly SearchablePartition[] = [];
@@ -41,11 +45,19 @@ export class Store {
   #states: readonly PartitionState[] = [];
   readonly #indexer: StoreThread<object> | undefined;
   #timer: NodeJS.Timeout | undefined;
+  #isMarking = false;
   #isClosed = false;
 
   constructor(host: WebHost, partRows = ROWS_MAX) {
     this.#host = host;
     const { facts } = host;
+    const marks: MarksSetup = {
+      facts,
+      folder: facts.dataDir === null ? undefined : join(indexFolder(facts.dataDir), MARKS_FOLDER),
+      bytesMax: Math.floor(MARKS_BYTES * memoryPlan(host.config).scale ** 2),
+      figures: this.budget.figures,
+    };
+    this.marksThread = this.newThread('web/store/marks/marks', marks);
     if (facts.dataDir === null) return;
     this.#setup = { facts, folder: indexFolder(facts.dataDir), partRows, figures: this.budget.figures };
     this.#indexer = this.newThread('web/store/follower/indexer', this.#setup);
@@ -93,13 +105,16 @@ export class Store {
   async partitionsOf(
     topic: string,
     topicId = this.#partitions.find((each) => each.topic === topic)?.topicId,
+    isQuery = true,
   ): Promise<readonly StoredPartition[]> {
     if (topicId === undefined || !this.#partitions.some((each) => each.topicId === topicId)) return [];
-    this.#queried.set(topicId, true);
+    if (isQuery) this.#queried.set(topicId, true);
     const all = await this.#host.ownNode.ask('searchable', topic);
-    return all
-      .filter((each) => each.topicId === topicId)
-      .map((each) => ({ ...each, folder: join(this.#setup!.folder, `${topicId}-${each.partition}`) }));
+    return all.filter((each) => each.topicId === topicId).map((each) => this.#withFolder(each));
+  }
+
+  #withFolder(own: SearchablePartition): StoredPartition {
+    return { ...own, folder: join(this.#setup!.folder, `${own.topicId}-${own.partition}`) };
   }
 
   /** Has a part built again. */
@@ -139,7 +154,7 @@ export class Store {
   async close(): Promise<void> {
     this.#isClosed = true;
     clearTimeout(this.#timer);
-    await this.#indexer?.close();
+    await Promise.all([this.#indexer?.close(), this.marksThread.close()]);
   }
 
   async #follow(): Promise<void> {
@@ -149,12 +164,38 @@ export class Store {
       this.#partitions = await ownNode.ask('searchable', null);
       if (this.#partitions.length > 0 || this.#indexer!.isRunning || hasIndexes(facts.dataDir!))
         this.#tell({ kind: 'partitions', partitions: this.#partitions, queried: new Set(this.#queried.keys()) });
+      void this.#mark();
     } catch (error) {
       logger.debug({ err: error }, 'the server does not say which topics have a search index');
     }
     if (this.#isClosed) return;
     this.#timer = setTimeout(() => void this.#follow(), this.isBusy ? FOLLOW_MS : POLL_INTERVAL_MS);
     this.#timer.unref();
+  }
+
+  /** Has the superseded records of new parts marked, so that queries need to read only the newest keys. */
+  async #mark(): Promise<void> {
+    if (this.#isMarking) return;
+    this.#isMarking = true;
+    try {
+      const withKeys = new Set(this.#states.flatMap(({ topicId, hasKeys }) => (hasKeys ? topicId : [])));
+      if (withKeys.size === 0 && namesIn(join(this.#setup!.folder, MARKS_FOLDER)).length === 0) return;
+      for (let hasMore = true; hasMore;) {
+        const byTopic = Map.groupBy(this.#partitions, ({ topicId }) => topicId);
+        const topics = [...byTopic].flatMap(([topicId, own]) => {
+          const [{ topic, hasIds }] = own as [SearchablePartition];
+          const kind = hasIds === true ? 'ids' : 'current';
+          return withKeys.has(topicId)
+            ? ({ topic, topicId, kind, stored: own.map((each) => this.#withFolder(each)) } as const)
+            : [];
+        });
+        hasMore = await this.marksThread.call('follow', { topics, listed: new Set(byTopic.keys()) });
+      }
+    } catch (error) {
+      this.#host.logger.debug({ err: error }, 'the marks of superseded records do not advance');
+    } finally {
+      this.#isMarking = false;
+    }
   }
 
   #tell(message: ToIndexer): void {

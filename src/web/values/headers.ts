@@ -1,5 +1,10 @@
 import type { KafkaRecord } from '../../protocol/index.ts';
 
+/** The header of a record whose value came from `_bulk`. Its value is the date in the index name, or empty. */
+export const DOCUMENT_HEADER = '__document';
+/** The header with the `_id` that a document was given. */
+export const ID_HEADER = '__id';
+
 export const NO_HEADERS: Readonly<Record<string, unknown>> = Object.freeze({});
 
 /** Text by name; a list if there are several with this name. */

@@ -4,7 +4,7 @@ export { withoutColours } from './colours.ts';
 export { type DateParser, type DateParts, nanosOf, parseDate, timeOf, type WrittenTime, writtenTime } from './dates.ts';
 export { isStopWord, otherStems, stemOf, writtenPart } from './english.ts';
 export { EpochTime, epochTime, UNIT_DIGITS, withEpochTimes } from './epoch-times.ts';
-export { headersOf, NO_HEADERS } from './headers.ts';
+export { DOCUMENT_HEADER, headersOf, ID_HEADER, NO_HEADERS } from './headers.ts';
 export { keyText, keyWord, sortedJson } from './key-text.ts';
 export {
   askedValueWord,

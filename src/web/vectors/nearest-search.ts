@@ -110,7 +110,8 @@ export class NearestSearch {
       while (!isCovered(folder!, ranges) && store.errorOf(own) === null && performance.now() < endMs)
         await pause(CATCH_UP_POLL_MS, undefined, { signal });
     }
-    const isFiltered = knn.filter.length > 0 || String(shared['current'] ?? false) !== 'false';
+    const hidesSome = String(shared['current'] ?? false) !== 'false' || (await host.ownNode.ask('documentIds', topic));
+    const isFiltered = knn.filter.length > 0 || hidesSome === true;
     const filtering = { query: { bool: { filter: knn.filter } }, size: 0, track_total_hits: true };
     const task = {
       topic,

@@ -10,6 +10,7 @@ export interface ItemResult {
   /** The topic, or the name in the request if it has none. */
   readonly index: string;
   readonly outcome: SentRecord | Error;
+  readonly isUpdate: boolean;
 }
 
 /** What Filebeat and Logstash ask for. These answers are written directly, which costs a tenth of filtering them. */
@@ -37,17 +38,18 @@ export function answerWriter(
   };
 }
 
-function shortItem({ action, outcome }: ItemResult): string {
-  return `{"${action.name}":{${outcome instanceof Error ? failure(outcome) : '"status":201'}}}`;
+function shortItem({ action, outcome, isUpdate }: ItemResult): string {
+  return `{"${action.name}":{${outcome instanceof Error ? failure(outcome) : `"status":${isUpdate ? 200 : 201}`}}}`;
 }
 
-function wholeItem({ action: { name, id }, index, outcome }: ItemResult): string {
+function wholeItem({ action: { name, id }, index, outcome, isUpdate }: ItemResult): string {
   if (outcome instanceof Error)
     return `{"${name}":{"_index":${JSON.stringify(index)},"_id":${JSON.stringify(id ?? null)},${failure(outcome)}}}`;
   const { partition, offset } = outcome;
   // The name of a topic needs no escapes.
   const shown = id === undefined ? `"${idOf({ topic: index, partition, offset })}"` : JSON.stringify(id);
-  return `{"${name}":{"_index":"${index}","_id":${shown},"_version":1,"result":"created","status":201}}`;
+  const result = isUpdate ? '"result":"updated","status":200' : '"result":"created","status":201';
+  return `{"${name}":{"_index":"${index}","_id":${shown},"_version":1,${result}}}`;
 }
 
 /** Logstash retries an item for ever unless its status is 400, 404 or 409. */

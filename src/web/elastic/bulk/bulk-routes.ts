@@ -1,15 +1,15 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { LongSteps } from '../../../base/index.ts';
 import { KafkaError } from '../../../client/index.ts';
-import type { SentRecord } from '../../../json-records/index.ts';
 import { ErrorCode } from '../../../protocol/index.ts';
 import { requestUtf8 } from '../../api/index.ts';
-import { BODY_BYTES_MAX, type Delivery, finalRefusal } from '../../ingest/index.ts';
+import { BODY_BYTES_MAX } from '../../ingest/index.ts';
 import { SearchError } from '../../search/index.ts';
 import { ANSWERS } from '../answer-schemas.ts';
 import { sendJson } from '../elastic.ts';
 import { answerWriter, type ItemResult } from './bulk-answer.ts';
 import { type Action, bulkItems, NO_ACTION, timeIn } from './bulk-lines.ts';
+import { Documents, type Placed } from './documents.ts';
 import { IndexTargets } from './index-targets.ts';
 import { RequestPipelines } from './request-pipelines.ts';
 
@@ -19,16 +19,16 @@ type Request = FastifyRequest<{
   Body: Buffer | undefined;
 }>;
 
-/** An item, and its position in the delivery to its topic. */
 interface Item {
   readonly action: Action;
   readonly index: string;
-  readonly to: Delivery | Error;
-  readonly position: number;
+  readonly placed: Placed;
 }
 
 /** Memory for an item and its part of the answer. The batches take the place of the body's second copy. */
 const ITEM_BYTES = 256;
+/** An item with an id waits with its record, and may be refused without a stack. */
+const ITEM_WITH_ID_BYTES = 1_024;
 /** A refused item has an error with its stack, and a longer answer. */
 const REFUSED_ITEM_BYTES = 2_048;
 /**
@@ -87,8 +87,10 @@ async function bulk(request: Request, reply: FastifyReply): Promise<FastifyReply
   const write = answerWriter(request.query.filter_path);
   const targets = new IndexTargets(reply);
   const pipelines = new RequestPipelines(reply);
-  const items = await request.keepMemory(collect(request, targets, pipelines));
-  const results = await send(items, targets.deliveries);
+  const documents = new Documents(request.services);
+  const items = await request.keepMemory(collect(request, targets, pipelines, documents));
+  await request.keepMemory(documents.send());
+  const results = resultsOf(items, documents);
   return sendJson(reply, write(results, performance.now() - startMs, pipelines.warnings));
 }
 
@@ -96,6 +98,7 @@ async function collect(
   { body, params, query, reserveMemory }: Request,
   targets: IndexTargets,
   pipelines: RequestPipelines,
+  documents: Documents,
 ): Promise<Item[]> {
   const items: Item[] = [];
   const steps = new LongSteps();
@@ -107,8 +110,10 @@ async function collect(
     const mustExist = (action.needsAlias ?? query.require_alias) === true;
     const target =
       value instanceof Error ? value : (targets.known(index, mustExist) ?? (await targets.open(index, mustExist)));
-    reserveMemory(target instanceof Error ? REFUSED_ITEM_BYTES : ITEM_BYTES);
-    if (target instanceof Error) items.push({ action, index, to: target, position: 0 });
+    reserveMemory(
+      target instanceof Error ? REFUSED_ITEM_BYTES : action.id === undefined ? ITEM_BYTES : ITEM_WITH_ID_BYTES,
+    );
+    if (target instanceof Error) items.push({ action, index, placed: { to: target, position: 0, isUpdate: false } });
     else {
       const { delivery, headers, timeOf } = target;
       const key = action.id ?? action.routing ?? query.routing;
@@ -118,33 +123,31 @@ async function collect(
         headers,
         timestamp: timeOf(value === document ? time : timeIn(value as Buffer)),
       };
-      items.push({ action, index: delivery.topic, to: delivery, position: delivery.add(record) });
+      items.push({
+        action,
+        index: delivery.topic,
+        placed: documents.add(target, record, action.id, action.name === 'create'),
+      });
     }
     if (steps.isOver) await steps.next();
   }
   if (items.length === 0) throw new SearchError('the request has no actions', 'action_request_validation_exception');
   // This is another kind of file, such as documents without actions.
-  if (items.length === 1 && items[0]!.action === NO_ACTION) throw items[0]!.to;
+  if (items.length === 1 && items[0]!.action === NO_ACTION) throw items[0]!.placed.to;
   return items;
 }
 
-async function send(items: readonly Item[], deliveries: readonly Delivery[]): Promise<ItemResult[]> {
-  const sent = new Map<Delivery | Error, readonly (SentRecord | Error)[] | Error>();
-  await Promise.all(deliveries.map(async (each) => sent.set(each, await each.send().catch(finalRefusal))));
-  const resultOf = ({ to }: Item) => sent.get(to) ?? (to as Error);
+function resultsOf(items: readonly Item[], documents: Documents): ItemResult[] {
   // Shippers drop refused items, but repeat a refused request. So nothing is lost while a right or a topic is missing.
-  const refusal = items
-    .map(resultOf)
-    .find(
-      (result) => result instanceof KafkaError && result.is(TOPIC_AUTHORIZATION_FAILED, UNKNOWN_TOPIC_OR_PARTITION),
-    );
-  if (refusal !== undefined && items.every((item) => resultOf(item) instanceof Error)) throw refusal;
-  return items.map((item) => {
-    const result = resultOf(item);
-    return {
-      action: item.action,
-      index: item.index,
-      outcome: result instanceof Error ? result : result[item.position]!,
-    };
-  });
+  const refusals = items.map(({ placed }) => documents.refusalOf(placed));
+  const refusal = refusals.find(
+    (each) => each instanceof KafkaError && each.is(TOPIC_AUTHORIZATION_FAILED, UNKNOWN_TOPIC_OR_PARTITION),
+  );
+  if (refusal !== undefined && !refusals.includes(undefined)) throw refusal;
+  return items.map(({ action, index, placed }) => ({
+    action,
+    index,
+    outcome: documents.outcomeOf(placed),
+    isUpdate: placed.isUpdate,
+  }));
 }

@@ -3,8 +3,8 @@ import { HttpError } from '../../../base/index.ts';
 import type { KafkaError } from '../../../client/index.ts';
 import type { RecordInput } from '../../../protocol/index.ts';
 import { Delivery, finalRefusal } from '../../ingest/index.ts';
-import { DOCUMENT_HEADER, dailyName, existingNames, SearchError, topicTypes, typeOf } from '../../search/index.ts';
-import { dateOf, epochTime } from '../../values/index.ts';
+import { dailyName, existingNames, SearchError, topicTypes, typeOf } from '../../search/index.ts';
+import { DOCUMENT_HEADER, dateOf, epochTime } from '../../values/index.ts';
 import { invalidIndexName } from '../refused-routes.ts';
 
 /** Index names in one request. Each costs a look-up, and may create a topic. */
@@ -14,6 +14,10 @@ const NAMES_MAX = 1_000;
 export interface Target {
   readonly delivery: Delivery;
   readonly headers: RecordInput['headers'];
+  /** The date in the index name, or empty. */
+  readonly day: string;
+  /** False if the topic has `document.ids=false`, so that an id is only a key. */
+  readonly takesIds: boolean;
   /** The timestamp of a record whose document has this `@timestamp`. */
   timeOf(given: unknown): number;
 }
@@ -26,10 +30,6 @@ export class IndexTargets {
 
   constructor(reply: FastifyReply) {
     this.#reply = reply;
-  }
-
-  get deliveries(): readonly Delivery[] {
-    return [...this.#byTopic.values()].filter((each) => each instanceof Delivery);
   }
 
   /** The result of an earlier `open`. */
@@ -59,14 +59,21 @@ export class IndexTargets {
       this.#byTopic.get(topic) ?? (await Delivery.open(this.#reply, topic, expectedBytes).catch(finalRefusal));
     this.#byTopic.set(topic, delivery);
     if (delivery instanceof Error) return delivery;
-    const types = await topicTypes(this.#reply.request.services.host, topic, 'logs');
+    const { host } = this.#reply.request.services;
+    const [types, ids] = await Promise.all([topicTypes(host, topic, 'logs'), host.ownNode.ask('documentIds', topic)]);
     const type = typeOf(types, '@timestamp');
     const unit = type?.kind === 'time' ? type.unit : 'ms';
     const timeOf = (given: unknown): number => {
       const ms = (typeof given === 'string' ? dateOf(given) : undefined) ?? epochTime(given, unit)?.ms;
       return delivery.times.timestampOf(ms);
     };
-    return { delivery, headers: [{ key: DOCUMENT_HEADER, value: Buffer.from(day) }], timeOf };
+    return {
+      delivery,
+      headers: [{ key: DOCUMENT_HEADER, value: Buffer.from(day) }],
+      day,
+      takesIds: ids !== false,
+      timeOf,
+    };
   }
 }
 

@@ -1,11 +1,14 @@
 import { toJson } from '../../../decoding/index.ts';
+import { NO_OFFSETS, offsetTest } from '../../store/index.ts';
 import { type Document, kept as keptDocument, type Place, placeOf } from '../document/document.ts';
+import { givenId } from '../document/field.ts';
 import { NO_MATCH } from '../query/clause.ts';
 import { SearchError } from '../request/search-error.ts';
 import type { SearchRequest } from '../request/search-request.ts';
 import { comparePlaces, compareRanked, compareValues, type Ranked, type SortValue } from '../request/sort.ts';
-import { firstFrom, NO_ROWS, type Rows } from '../table/rows.ts';
+import { NO_ROWS, type Rows } from '../table/rows.ts';
 import type { Table } from '../table/table.ts';
+import { markedRows } from './marked-rows.ts';
 import { PlaceList, type Places } from './places.ts';
 import { type UndecodedRecord, undecodedTest } from './undecoded.ts';
 
@@ -18,6 +21,8 @@ const FIRST_ROWS = 64;
 /** A hit as a thread sends it: rendered where the record was decoded. */
 export interface FoundHit extends Ranked {
   readonly score: number;
+  /** The id that the document was given, if any. */
+  readonly id: string | undefined;
   /** The `_source` as JSON; undefined if not requested. */
   readonly source: string | undefined;
   readonly fields: string | undefined;
@@ -63,6 +68,8 @@ export class Collector {
   readonly #places: PlaceList | undefined;
   readonly #missesUndecoded: ReturnType<typeof undecodedTest>;
   readonly #undecoded = new Map<number, UndecodedRecord>();
+  /** By partition. */
+  readonly #counts = new Map<number, (offset: number) => boolean>();
   #total = 0;
   #scoreMax = 0;
   #isCut = false;
@@ -109,8 +116,8 @@ export class Collector {
 
   /** Adds rows that `selectRows` has found. Their hits have only a location, and are read at the end. */
   addRows(table: Table, found: Rows): void {
-    const { aggregations, hasScores, isCurrent, current } = this.#request;
-    const rows = isCurrent ? table.rowsAmong(found, current!.get(table.source.partition) ?? []) : found;
+    const { aggregations, hasScores, marks } = this.#request;
+    const rows = marks === undefined ? found : markedRows(marks, table, found);
     if (rows.length === 0) return;
     const limits = hasScores ? this.#scoreLimits(table, rows) : undefined;
     if (hasScores && limits === undefined) {
@@ -161,10 +168,9 @@ export class Collector {
   }
 
   #isSuperseded(partition: number, offset: number): boolean {
-    const { isCurrent, current } = this.#request;
-    if (!isCurrent) return false;
-    const offsets = current!.get(partition);
-    return offsets?.[firstFrom(offsets, offset)] !== offset;
+    const { marks } = this.#request;
+    if (marks === undefined) return false;
+    return !this.#counts.getOrInsertComputed(partition, () => offsetTest(marks.get(partition) ?? NO_OFFSETS))(offset);
   }
 
   #count(document: Document, score: number): void {
@@ -244,6 +250,7 @@ export class Collector {
     const marked = highlight?.(document);
     const hit = {
       ...ranked,
+      id: givenId(document),
       source: source === undefined ? undefined : toJson(source),
       fields: single === undefined ? undefined : toJson(single),
       highlight: marked === undefined ? undefined : JSON.stringify(marked),

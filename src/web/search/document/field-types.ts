@@ -4,6 +4,8 @@ import type { FieldKind, FieldRule, Mapping } from '../../ingest/index.ts';
 
 /** What is declared about the fields of a topic's values. Plain data, for threads. */
 export interface FieldTypes {
+  /** The setting `document.ids`. */
+  readonly hasIds?: boolean;
   /** A line for each field. One text is copied to a thread far faster than the thousands of entries of Filebeat's template. */
   readonly declared: string;
   readonly rules: readonly FieldRule[];

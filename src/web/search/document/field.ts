@@ -1,6 +1,6 @@
 import { isoTimeText, type NameTest, namePattern } from '../../../base/index.ts';
 import type { TimeUnit } from '../../../config/index.ts';
-import { eachLeaf, epochTime, isLeaf, isText, type Leaf } from '../../values/index.ts';
+import { eachLeaf, epochTime, ID_HEADER, isLeaf, isText, type Leaf } from '../../values/index.ts';
 import { type Document, type FieldNames, idOf, type Place } from './document.ts';
 import type { FieldType } from './field-types.ts';
 
@@ -20,7 +20,7 @@ export interface Field {
   readonly isKeyword: boolean;
   /** Only a rule for strings makes it a keyword. See {@link forOrder}. */
   readonly mayBeDate?: boolean | undefined;
-  /** The field whose numbers are converted to give these times. */
+  /** The field that its leaves are made from, such as the one whose numbers give these times. */
   readonly converts?: Field;
   /** The unit of those numbers. */
   readonly unit?: TimeUnit;
@@ -63,7 +63,8 @@ export function findField(asked: string, current = (name: string) => name): Fiel
   const place = PLACES.get(asked);
   if (place !== undefined)
     return { ...recordField(asked, place, (document) => [document[place]]), place, isTime: place === 'timestamp' };
-  if (asked === '_id') return recordField(asked, asked, (document) => [idOf(document)]);
+  if (asked === '_id')
+    return { ...recordField(asked, asked, (document) => [givenId(document) ?? idOf(document)]), converts: GIVEN_ID };
   if (asked === EVENT_TIME) return { ...recordField(asked, asked, eventTime), isKeyword: false, isTime: true };
   // As in Elasticsearch's usual mapping, where a text field has a second form for whole values.
   const isKeyword = asked.length > KEYWORD.length && asked.endsWith(KEYWORD);
@@ -150,6 +151,12 @@ function recordField(asked: string, name: string, leaves: Field['leaves']): Fiel
 }
 
 export const OWN_EVENT_TIME = findField(`value.${EVENT_TIME}`);
+
+export const GIVEN_ID = findField(`headers.${ID_HEADER}${KEYWORD}`);
+
+export function givenId(document: Document): string | undefined {
+  return GIVEN_ID.leaves(document).at(-1) as string | undefined;
+}
 
 /** Log shippers put the event time into the value. Without one, the record's timestamp applies. */
 function eventTime(document: Document): readonly Leaf[] {

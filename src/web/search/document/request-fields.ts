@@ -28,6 +28,11 @@ export class RequestFields {
     this.#formerNames = formerNames;
   }
 
+  /** Whether documents of the topic may have ids of their own. */
+  get hasIds(): boolean {
+    return this.#types.hasIds === true;
+  }
+
   /** One field for each canonical name. */
   get needed(): readonly Field[] {
     return [...this.#needed.values()];

@@ -58,12 +58,12 @@ function scoreText(score: number, isShown: boolean): string {
   return isShown ? String(score) : 'null';
 }
 
-/** `sort` ends with the id, so that search_after loses no record that has the same time as others. */
+/** `sort` ends with the record's place, so that search_after loses no record that has the same time as others. */
 export function hitText(hit: FoundHit, { hasScores, sort }: SearchRequest, hasTexts: boolean): string {
   const id = idOf(hit);
   const parts = [
     `"_index":${JSON.stringify(hit.topic)}`,
-    `"_id":${JSON.stringify(id)}`,
+    `"_id":${JSON.stringify(hit.id ?? id)}`,
     `"_score":${scoreText(hit.score, hasScores)}`,
   ];
   if (hit.source !== undefined) parts.push(`"_source":${hasTexts ? JSON.stringify(hit.source) : hit.source}`);

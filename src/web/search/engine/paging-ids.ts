@@ -25,6 +25,8 @@ export interface ScrollState {
   readonly total: unknown;
   /** The offsets that are left to read, in order. A sorted scroll keeps all of them. */
   readonly ranges: readonly TopicRange[];
+  /** All offsets that the topics had at the start, if some have document ids. */
+  readonly pinned?: PointInTime['ranges'] | undefined;
   /** The `search_after` of a sorted scroll's next page, in JSON. */
   readonly after?: string;
 }
@@ -72,8 +74,9 @@ function unpack(id: string): unknown {
 
 function isState(value: unknown): value is ScrollState {
   if (!isObject(value)) return false;
-  const { body, nowMs, partitions, ranges, after = '' } = value;
-  const hasRanges = Array.isArray(ranges) && ranges.every(isRange) && ranges.every(isTopic);
+  const { body, nowMs, partitions, ranges, pinned = [], after = '' } = value;
+  const areRanges = (all: unknown): all is unknown[] => Array.isArray(all) && all.every(isRange);
+  const hasRanges = areRanges(ranges) && ranges.every(isTopic) && areRanges(pinned);
   return typeof body === 'string' && typeof after === 'string' && isCount(nowMs) && isCount(partitions) && hasRanges;
 }
 

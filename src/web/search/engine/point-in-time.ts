@@ -39,7 +39,7 @@ export function splitPointInTime(
 
 /** Leaves out what was written after the point in time, if there is one. */
 export function rangesAt(
-  pit: PointInTime | undefined,
+  pit: Pick<PointInTime, 'ranges'> | undefined,
   topic: string,
   ranges: readonly ScanRange[],
 ): readonly ScanRange[] {

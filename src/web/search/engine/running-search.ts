@@ -16,17 +16,14 @@ import {
   Scanner,
   type ScanProgress,
   type ScanRange,
-  topicSource,
 } from '../../scan/index.ts';
-import type { StoredPartition } from '../../store/index.ts';
+import { findMarks, type Marks, type StoredPartition } from '../../store/index.ts';
 import type { QueryWarnings } from '../advice/query-warnings.ts';
 import { aggregationsTooLarge } from '../aggregations/entries.ts';
 import { type Findings, mergeFindings, needsOnlyBest, textLength } from '../collect/collector.ts';
-import { sharedLookUps } from '../index/look-ups.ts';
 import { boundsOf, mayMatchIn, rangesWithin } from '../query/prefilter.ts';
 import { SearchError } from '../request/search-error.ts';
 import { compileTask, type SearchRequest } from '../request/search-request.ts';
-import type { CurrentOffsets } from '../request/task.ts';
 import { offsetWindows } from './offset-windows.ts';
 import type { PointInTime } from './paging-ids.ts';
 import { rangesAt } from './point-in-time.ts';
@@ -39,8 +36,6 @@ import { type SharedTask, topicTask } from './topic-task.ts';
 const TOPICS_AT_ONCE = 3;
 /** Maximum text of the best hits of all topics, which are kept until the search ends. */
 const KEPT_MB_MAX = 128;
-/** Maximum size of a table of keys for `current`, which then holds 12 million. */
-const KEY_TABLE_BYTES = 512 * 2 ** 20;
 
 export interface SearchProgress {
   /** How many of `totalRecords` were scanned, or skipped because they cannot match. */
@@ -99,6 +94,7 @@ export class RunningSearch {
   readonly #failures = new Map<string, Failure>();
   readonly #task: SharedTask;
   readonly #ranges: ReadonlyMap<string, readonly ScanRange[]> | undefined;
+  readonly #pinned: PointInTime['ranges'] | undefined;
   readonly #states = new Map<string, TopicState>();
   /** The request for each analyzer, whose stop words can change which offsets may match. */
   readonly #requests = new Map<string, SearchRequest>();
@@ -122,6 +118,8 @@ export class RunningSearch {
     readonly task: SharedTask;
     /** By topic: what to search, instead of all current records. */
     readonly ranges?: ReadonlyMap<string, readonly ScanRange[]>;
+    /** With `ranges`: all offsets of their time, since any record can supersede a match. */
+    readonly pinned?: PointInTime['ranges'] | undefined;
     readonly pit?: RunningSearch['pit'];
   }) {
     if (options.request.isCurrent && (options.ranges ?? options.pit) !== undefined)
@@ -137,6 +135,7 @@ export class RunningSearch {
     this.#topics = options.topics;
     this.#task = options.task;
     this.#ranges = options.ranges;
+    this.#pinned = options.pinned ?? options.pit?.ranges;
     this.#stored = options.stored;
     if (!options.request.namesAnalyzer) this.#requests.set(options.request.analyzer.name, options.request);
     this.#described = new Map(options.described?.map((each) => [each.name, each]));
@@ -240,10 +239,13 @@ export class RunningSearch {
   }
 
   async #searchTopic(topic: string, signal: AbortSignal): Promise<void> {
-    // First, so that the ranges include all of these offsets.
-    const current = this.request.isCurrent ? { current: await this.#currentOffsets(topic, signal) } : {};
-    const stored = await this.#storeOf(topic);
-    const own = { ...(await topicTask(this.#services, this.#task, topic, stored[0]?.analyzer)), ...current };
+    let stored = await this.#storeOf(topic);
+    let own = await topicTask(this.#services, this.#task, topic, stored[0]?.analyzer);
+    if (this.request.isCurrent || own.types?.hasIds === true) {
+      own = { ...own, marks: await this.#marks(topic, signal) };
+      // The ranges have to include all records that have superseded others.
+      stored = (await this.#index?.partitionsOf(topic, this.#topics.get(topic))) ?? [];
+    }
     const request = this.#requests.getOrInsertComputed(own.analyzer, () => compileTask(own));
     const ranges =
       this.#ranges?.get(topic) ?? rangesAt(this.pit, topic, await this.#readableRanges(topic, request, stored));
@@ -345,16 +347,12 @@ export class RunningSearch {
     return possibleRanges(this.#services.kafka, request, topic, options);
   }
 
-  /** Any record can supersede a match, so this reads all partitions, whatever the query. */
-  async #currentOffsets(topic: string, signal: AbortSignal): Promise<CurrentOffsets> {
-    const { kafka, host, config } = this.#services;
-    const topicId = this.#topics.get(topic)!;
-    const ranges = await resolveRange(kafka, topic, { ...this.#gapOptions(topic), passesOpen: true });
-    const source = { ...(await topicSource(this.#services, topicId)), held: heldIn(ranges) };
-    const tableBytes = KEY_TABLE_BYTES * memoryPlan(config).scale ** 2;
-    return host.shared
-      .get(sharedLookUps)
-      .read('current', { topic, topicId, source, ranges, tableBytes, user: this.user }, signal);
+  async #marks(topic: string, signal: AbortSignal): Promise<Marks> {
+    const own = this.#pinned?.filter((range) => range.topic === topic);
+    // A topic can get its first document with an id during a scroll.
+    const pinned = own?.length === 0 && this.pit === undefined ? undefined : own;
+    const kind = this.request.isCurrent ? 'current' : 'ids';
+    return (await findMarks(this.#services, topic, kind, { ...this.#gapOptions(topic), pinned }, signal)).marks;
   }
 
   #gapOptions(topic: string): RangeOptions {

@@ -1,6 +1,7 @@
 import { checkJsonLimits, isoTimeText } from '../../../base/index.ts';
 import { Decimal, toJson } from '../../../decoding/index.ts';
 import type { WebServices } from '../../api/index.ts';
+import { resolveRange } from '../../scan/index.ts';
 import { warningsOf } from '../advice/query-warnings.ts';
 import { type FoundHit, textLength } from '../collect/collector.ts';
 import { idOf } from '../document/document.ts';
@@ -12,6 +13,7 @@ import { parseBody } from '../request/task.ts';
 import { answerOf, hitText, shardsOf } from './answer.ts';
 import type { SearchEngine } from './engine.ts';
 import { idOfState, readScrollId, type ScrollState, type TopicRange } from './paging-ids.ts';
+import { rangesAt } from './point-in-time.ts';
 import { visibleHints } from './query-advice.ts';
 import { possibleRanges, RunningSearch } from './running-search.ts';
 import { topicTask } from './topic-task.ts';
@@ -49,18 +51,30 @@ export class Scroll {
     const request = compileScroll(body, nowMs);
     const chosen = await chosenTopics(kafka, expression, { ...choice, needsRead: true });
     const ranges: TopicRange[] = [];
+    const all: Omit<TopicRange, 'topicId'>[] = [];
     for (const { name, topicId } of await withRecords(kafka, chosen)) {
-      const own = compileTask(await topicTask(this.#services, { body: toJson(body), nowMs }, name!));
-      for (const range of await possibleRanges(kafka, own, name!)) ranges.push({ topic: name!, topicId, ...range });
+      const task = await topicTask(this.#services, { body: toJson(body), nowMs }, name!);
+      const now = task.types?.hasIds === true ? await resolveRange(kafka, name!, { passesOpen: true }) : undefined;
+      for (const range of now ?? []) all.push({ topic: name!, ...range });
+      const possible = await possibleRanges(kafka, compileTask(task), name!);
+      for (const range of rangesAt(now && { ranges: all }, name!, possible))
+        ranges.push({ topic: name!, topicId, ...range });
     }
+    const pinned = all.length === 0 ? undefined : all;
     const partitions = chosen.reduce((sum, topic) => sum + topic.partitions.length, 0);
     // With the default sort, counting ends as soon as track_total_hits allows.
     const counting = { track_total_hits: true, ...body, sort: [], size: 0 };
-    const count = await this.#search(compileRequest(counting, nowMs), toJson(counting), nowMs, ranges, true);
+    const count = await this.#search(
+      compileRequest(counting, nowMs),
+      toJson(counting),
+      { nowMs, pinned },
+      ranges,
+      true,
+    );
     if (count.findings().total === 0) assertReadable(request.typed);
     const total: unknown = JSON.parse(answerOf(count, 0)).hits.total;
     const { warnings } = warningsOf(visibleHints(request.typed));
-    return this.#page(request, { body: toJson(body), nowMs, partitions, total, ranges }, warnings);
+    return this.#page(request, { body: toJson(body), nowMs, partitions, total, ranges, pinned }, warnings);
   }
 
   /**
@@ -99,7 +113,7 @@ export class Scroll {
     checkJsonLimits(after ?? '');
     const own = { ...body, track_total_hits: false, search_after: after === undefined ? null : parseBody(after) };
     const request = compileRequest(own, nowMs);
-    const { hits } = (await this.#search(request, toJson(own), nowMs, ranges, true)).findings();
+    const { hits } = (await this.#search(request, toJson(own), state, ranges, true)).findings();
     await sameTopics(this.#services.kafka, ranges);
     const last = hits.at(-1);
     if (last === undefined || hits.length < request.size) return { hits, next: { ...state, ranges: [] } };
@@ -123,7 +137,7 @@ export class Scroll {
       // Steps grow with the offsets that the page has passed. The next page thus rereads at most that many plus its
       // size, and the whole scroll takes linear time.
       const to = Math.min(range.to, range.from + size + passed);
-      const search = await this.#search(request, state.body, state.nowMs, [{ ...range, to }], false);
+      const search = await this.#search(request, state.body, state, [{ ...range, to }], false);
       hits.push(...search.findings().hits.slice(0, size - hits.length));
       if (hits.reduce((sum, hit) => sum + textLength(hit), 0) > PAGE_LENGTH_MAX)
         throw new SearchError('the hits have more than 64 MB: lower size, or choose fields with _source');
@@ -141,7 +155,7 @@ export class Scroll {
   async #search(
     request: SearchRequest,
     body: string,
-    nowMs: number,
+    { nowMs, pinned }: Pick<ScrollState, 'nowMs' | 'pinned'>,
     ranges: readonly TopicRange[],
     usesIndex: boolean,
   ): Promise<RunningSearch> {
@@ -154,6 +168,7 @@ export class Scroll {
       partitionCounts: new Map(ranges.map(({ topic }) => [topic, 1])),
       request,
       task: { body, nowMs },
+      pinned,
       ranges: new Map([...Map.groupBy(ranges, ({ topic }) => topic)].map(([topic, own]) => [topic, own.map(plain)])),
     });
     await this.#engine.run({ running, startMs: this.#startMs }, this.#signal);

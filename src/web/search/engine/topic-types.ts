@@ -10,8 +10,11 @@ const known = new WeakMap<Setups, Map<string, Declared>>();
 
 /** What templates, the topic's own mapping and its settings say about its fields. */
 export async function topicTypes(host: WebHost, topic: string, analyzer: AnalyzerName): Promise<FieldTypes> {
-  const { declared, rules, units } = await declaredOf(host, topic);
-  return { declared, rules, units, isOfLogs: analyzer.startsWith('logs') };
+  const [{ declared, rules, units }, hasIds] = await Promise.all([
+    declaredOf(host, topic),
+    host.ownNode.ask('documentIds', topic),
+  ]);
+  return { declared, rules, units, hasIds: hasIds === true, isOfLogs: analyzer.startsWith('logs') };
 }
 
 /** The fields whose numbers are times, by `time.fields` or as dates of a mapping. */

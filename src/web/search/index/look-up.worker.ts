@@ -6,7 +6,6 @@ import { remoteSchemas } from '../../../schemas/index.ts';
 import { statusOf } from '../../api/index.ts';
 import { UserClients } from '../../scan/index.ts';
 import type { HostMethods } from '../../store/index.ts';
-import { CurrentFinder } from '../current/current-offsets.ts';
 import { TableCache } from '../table/table-cache.ts';
 import { findInIndexes } from './index-find.ts';
 import { searchIndexes } from './index-search.ts';
@@ -22,12 +21,10 @@ const channel = new Channel<HostMethods>((message) => parentPort!.postMessage(me
   search,
   find: (lookUp) => findInIndexes(lookUp, lookUp, toolsFor(lookUp)),
   count: (lookUp) => countInIndexes(lookUp, lookUp.task, toolsFor(lookUp)),
-  current: (lookUp) => asUser(lookUp, (tools) => currentFinder.find(lookUp, tools)),
   run: (lookUp) => asUser(lookUp, async (tools) => (await import(lookUp.program)).default(lookUp, tools, decoder)),
 } satisfies LookUpMethods);
 const decoder = new Decoder(remoteSchemas(channel), { needsRegistry: true, followsCurrentSchema: true });
 const clients = new UserClients('chronik-search');
-const currentFinder = new CurrentFinder();
 const { cacheBytes, niceness } = workerData as LookUpSetup;
 lowerThreadPriority(niceness);
 const tables = new TableCache(cacheBytes);

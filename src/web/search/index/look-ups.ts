@@ -1,8 +1,7 @@
-import { once } from 'node:events';
 import { availableParallelism } from 'node:os';
 import { existingTopics, mayRead } from '../../../client/index.ts';
 import { memoryPlan } from '../../../config/index.ts';
-import { FairLimiter, type UserName, type WebHost, type WebServices } from '../../api/index.ts';
+import type { UserName, WebHost, WebServices } from '../../api/index.ts';
 import type { ScanRange } from '../../scan/index.ts';
 import { type Store, type StoredPartition, type StoreThread, sharedStore } from '../../store/index.ts';
 import type { IndexQuery, SearchIndex } from '../engine/search-index.ts';
@@ -35,8 +34,6 @@ export class LookUps implements SearchIndex {
   readonly #forKeys: Lane = { askers: [] };
   /** For a user who finds all other threads busy with the questions of others. */
   readonly #spare: Lane = { askers: [] };
-  /** The thread computes one such result at a time. */
-  readonly #currentTurns = new FairLimiter(1);
 
   constructor(host: WebHost, store: Store) {
     this.#host = host;
@@ -82,19 +79,14 @@ export class LookUps implements SearchIndex {
   }
 
   /** For the methods that also read the log, and so work for any topic. The caller checks that its user may read it. */
-  async read<Name extends 'run' | 'current'>(
+  async read<Name extends 'run'>(
     name: Name,
     question: Question<Name> & { readonly topicId: string },
     signal: AbortSignal,
   ): Promise<Answer<Name>> {
     const partitions = await this.#store.partitionsOf(question.topic, question.topicId);
-    const call = async (): Promise<Answer<Name>> => {
-      signal.throwIfAborted();
-      return this.#call(name, question, partitions, signal, signal);
-    };
-    if (name !== 'current') return call();
-    // A request that ends does not wait for its turn.
-    return Promise.race([this.#currentTurns.run(question.user, call), once(signal, 'abort').then(call)]);
+    signal.throwIfAborted();
+    return this.#call(name, question, partitions, signal, signal);
   }
 
   async #ask<Name extends keyof LookUpMethods>(
@@ -138,7 +130,7 @@ export class LookUps implements SearchIndex {
   #laneFor(name: keyof LookUpMethods, user: UserName, question: object): Lane {
     if ('key' in question) return this.#forKeys;
     // These keep large results between questions, which should exist only once.
-    if (name === 'current' || name === 'run') return this.#lanes[0]!;
+    if (name === 'run') return this.#lanes[0]!;
     const best = this.#lanes.reduce((best, lane) => (lane.askers.length < best.askers.length ? lane : best));
     const isShutOut = best.askers.length > 0 && !this.#lanes.some(({ askers }) => askers.includes(user));
     return isShutOut && this.#spare.askers.length < best.askers.length ? this.#spare : best;

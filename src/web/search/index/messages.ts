@@ -1,9 +1,8 @@
 import type { ClusterAddress } from '../../../client/index.ts';
 import type { ScanRange } from '../../scan/index.ts';
 import type { Findings } from '../collect/collector.ts';
-import type { CurrentTask } from '../current/current-offsets.ts';
 import type { QueryFilter } from '../record-query.ts';
-import type { CurrentOffsets, SearchTask } from '../request/task.ts';
+import type { SearchTask } from '../request/task.ts';
 import type { Statistics } from '../score/statistics.ts';
 import type { LookUp } from './part-reader.ts';
 import type { KeyLookUp } from './topic-reading.ts';
@@ -15,7 +14,6 @@ export interface LookUpMethods {
   readonly find: (lookUp: LookUp & FindTask) => Promise<readonly ScanRange[]>;
   /** Calls the default export of the module at the URL `program`. */
   readonly run: (lookUp: KeyLookUp & { program: string }) => Promise<unknown>;
-  readonly current: (lookUp: KeyLookUp & CurrentTask) => Promise<CurrentOffsets>;
 }
 
 export interface LookUpSetup {

@@ -2,7 +2,7 @@ import { idOf, placeOf } from '../document/document.ts';
 import { Options } from '../request/json-object.ts';
 import { NO_MATCH } from './clause.ts';
 import type { Compile } from './query-options.ts';
-import { idsClause } from './whole-values.ts';
+import { placesClause } from './whole-values.ts';
 
 /** `chronik_scores` has pairs of an id and a score. It stands for the result of a search for vectors: see ranked-request.ts. */
 export const givenScores: Compile = (value, compiler) => {
@@ -21,7 +21,7 @@ export const givenScores: Compile = (value, compiler) => {
     ({ topic, partition }) => `${topic} ${partition}`,
   );
   return compiler.finish(options, () => ({
-    ...idsClause([...scores.keys()]),
+    ...placesClause([...scores.keys()]),
     score: (document) => scores.get(idOf(document)) ?? NO_MATCH,
     select: (table, rows) =>
       table.rowsAmong(

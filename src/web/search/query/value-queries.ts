@@ -35,7 +35,7 @@ export const VALUE_QUERIES: Readonly<Record<string, Compile>> = {
   ids: (value, compiler) => {
     const options = new Options(value, 'ids');
     const ids = listOf(options.any('values')).map(String);
-    return compiler.finish(options, () => idsClause(ids));
+    return compiler.finish(options, () => idsClause(ids, compiler.context));
   },
   exists: (value, compiler) => {
     const options = new Options(value, 'exists');

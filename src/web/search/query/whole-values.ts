@@ -3,7 +3,7 @@ import { askedValueWord, DATE_MARK, dateOf, type Leaf, nanosOf, VALUE_MARK, valu
 import { type AddressRange, addressesIn, parseAddress, parseNetwork, wrongNetwork } from '../document/addresses.ts';
 import type { Place } from '../document/document.ts';
 import { idOf, placeOf } from '../document/document.ts';
-import { type Field, forOrder, inUnitOf } from '../document/field.ts';
+import { type Field, forOrder, GIVEN_ID, inUnitOf } from '../document/field.ts';
 import { isWholeKey, longKeyTest } from '../document/long-keys.ts';
 import { SearchError } from '../request/search-error.ts';
 import { bestField, weightOf } from '../score/bm25.ts';
@@ -128,7 +128,7 @@ export function wholeClause(
   ignoresCase = false,
 ): Clause {
   if (texts.length === 0) return NOTHING;
-  if (field.name === '_id') return idsClause(texts);
+  if (field.name === '_id') return idsClause(texts, context);
   if (!field.isContent || field.isTime) return placeClause(field, texts, context);
   const fold = (text: string): string => (ignoresCase ? text.toLowerCase() : text);
   const wanted = new Set(texts.map(fold));
@@ -190,7 +190,15 @@ function placeClause(field: Field, texts: readonly string[], context: QueryConte
   return leafClause(field, test, { kind: 'place', field: place, matches, bounds });
 }
 
-export function idsClause(ids: readonly string[]): Clause {
+/** A document is found by the id that it was given, and by its place. */
+export function idsClause(ids: readonly string[], context: QueryContext): Clause {
+  if (!context.fields.hasIds) return placesClause(ids);
+  const given = { ...wholeClause(context.fields.need(GIVEN_ID), ids, context), marks: [] };
+  const places = placesClause(ids);
+  return places === NOTHING ? given : bestOf([given, places]);
+}
+
+export function placesClause(ids: readonly string[]): Clause {
   const wanted = new Set(ids);
   const places = ids.map(placeOf).filter((place) => place !== undefined);
   if (places.length === 0) return NOTHING;

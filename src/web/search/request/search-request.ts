@@ -64,7 +64,7 @@ export interface SearchRequest {
   /** Only the newest record of each key can match, unless it is a tombstone. */
   readonly isCurrent: boolean;
   /** These records, once they are known. */
-  readonly current: SearchTask['current'];
+  readonly marks: SearchTask['marks'];
   readonly collectsPlaces: boolean;
   readonly minScore: number;
   readonly hasScores: boolean;
@@ -88,7 +88,7 @@ export function compileRequest(
     statistics = new Map(),
     aggregationBytesMax = Number.POSITIVE_INFINITY,
     formerNames,
-    current,
+    marks,
     ...task
   }: Partial<SearchTask> = {},
 ): SearchRequest {
@@ -153,7 +153,7 @@ export function compileRequest(
     after,
     ...total,
     isCurrent,
-    current,
+    marks,
     collectsPlaces: task.collectsPlaces === true,
     minScore,
     hasScores,

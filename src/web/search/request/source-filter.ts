@@ -1,6 +1,6 @@
 import { type NameTest, namePattern } from '../../../base/index.ts';
 import { JsonText } from '../../../decoding/index.ts';
-import { isLeaf } from '../../values/index.ts';
+import { DOCUMENT_HEADER, isLeaf } from '../../values/index.ts';
 import type { Document } from '../document/document.ts';
 import { findField } from '../document/field.ts';
 import { shortNamePattern } from '../document/name-pattern.ts';
@@ -10,8 +10,6 @@ import { SearchError } from './search-error.ts';
 const NAMES_MAX = 1_024;
 const EVENT_TIME = findField('@timestamp');
 
-/** The header of a record whose value came from `_bulk`. Its value is the date in the index name, or empty. */
-export const DOCUMENT_HEADER = '__document';
 /** `document`: the source of a record with that header is its value. `record`: every source is the whole record. */
 const SOURCE_FORMS = ['document', 'record'] as const;
 

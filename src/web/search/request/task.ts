@@ -1,11 +1,9 @@
 import type { AnalyzerName } from '../../../config/index.ts';
 import { type FormerNames, parseJson } from '../../../decoding/index.ts';
+import type { Marks } from '../../store/index.ts';
 import type { FieldTypes } from '../document/field-types.ts';
 import type { Statistics } from '../score/statistics.ts';
 import { SearchError } from './search-error.ts';
-
-/** The offsets of the current records by partition, in ascending order. The arrays are shared between threads. */
-export type CurrentOffsets = ReadonlyMap<number, Float64Array>;
 
 /** A search as it is sent to threads, each of which compiles it for itself. */
 export interface SearchTask {
@@ -15,8 +13,8 @@ export interface SearchTask {
   readonly nowMs: number;
   /** The topic's statistics, if the request has scores. */
   readonly statistics?: Statistics;
-  /** For a request with `current`. */
-  readonly current?: CurrentOffsets;
+  /** The only records that count, for a request with `current` and for a topic with document ids. */
+  readonly marks?: Marks | undefined;
   /** The findings have the offsets of all matches. */
   readonly collectsPlaces?: boolean | undefined;
   readonly formerNames?: FormerNames;

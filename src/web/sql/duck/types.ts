@@ -1,4 +1,5 @@
 import type { MessagePort } from 'node:worker_threads';
+import type { Marks } from '../../store/index.ts';
 import type { Parameter, Parameters, RowFormat, SqlColumn } from '../messages.ts';
 
 /** Text if all keys or values of the topic are UTF-8, else bytes. */
@@ -25,7 +26,12 @@ export interface ScanTable {
   readonly keyType: TextType;
   readonly valueType: TextType;
   readonly recordsEstimate: number;
+  /** For COUNTS_FUNCTION. */
+  readonly marks?: Marks | undefined;
 }
+
+/** Tells whether a record of a table counts, or is superseded. */
+export const COUNTS_FUNCTION = 'chronik_counts';
 
 /** Strings or byte values, stored in order in `bytes`, possibly with gaps. */
 export interface TextColumn {

@@ -2,7 +2,7 @@ import type { KafkaClient } from '../../../client/index.ts';
 import type { Decoder } from '../../../decoding/index.ts';
 import type { ScanSource } from '../../scan/index.ts';
 import type { InvalidFile, StoredPartition } from '../../store/index.ts';
-import type { FromEngine } from '../messages.ts';
+import type { FromEngine, StoreQuestions } from '../messages.ts';
 import type { Catalog } from './catalog.ts';
 import type { DuckThread } from './duck-thread.ts';
 
@@ -25,6 +25,7 @@ export interface EngineParts {
   readonly decoder: Decoder;
   /** Looks up the current location of a topic's records. */
   findSource(topic: string): Promise<ScanSource>;
+  readonly findMarks: StoreQuestions['marks'];
   /** Undefined on a node without a data folder. */
   readonly store: Store | undefined;
   send(message: FromEngine): void;

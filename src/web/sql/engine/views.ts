@@ -1,5 +1,6 @@
 import { type Gap, heldIn } from '../../scan/index.ts';
-import type { Snapshot } from '../messages.ts';
+import { COUNTS_FUNCTION, type ScanTable } from '../duck/types.ts';
+import type { Snapshot, TopicMarks } from '../messages.ts';
 import { queryError } from '../sql-error.ts';
 import { type ReadQuery, TopicRead } from '../stored/topic-read.ts';
 import { type FieldType, hasDecimals, NULL } from '../types/field-type.ts';
@@ -32,6 +33,12 @@ interface ViewQuery extends ReadQuery {
   readonly snapshot?: Snapshot | undefined;
   /** The views have their columns, but no records. */
   readonly isDeclared?: boolean;
+}
+
+interface ViewPlan extends Pick<TopicView, 'table' | 'bounds'> {
+  readonly key: string;
+  readonly name: string;
+  readonly marked: TopicMarks | null;
 }
 
 /** A topic in one attempt of a query. */
@@ -102,10 +109,11 @@ export class Views {
     for (const [key, { table, references, isCurrent }] of topics) {
       const { schema, name } = references[0]!;
       if (schema !== '') await duck.ask(`create schema if not exists ${identifier(schema)}`);
+      const marked = await this.#marksOf(key, table, isCurrent, query);
       let places: string | undefined;
       // Any record can supersede a row, so the keys are read without the query's bounds. They are read first, so that
       // the offsets of the rows include them.
-      if (isCurrent && !query.isDeclared) {
+      if (isCurrent && !query.isDeclared && marked === null) {
         const keys = identifier(`keys of ${this.byId.size + 1}`);
         places = currentPlaces(table, keys);
         const syntax = { ...(await parseQuery(duck, places)), isDescription: query.syntax.isDescription };
@@ -116,29 +124,50 @@ export class Views {
           parameters: [],
           uses: new Uses(syntax.statement, syntax.hasHiddenUses, false),
         };
-        const rows = await this.#add({ key: `${key} keys`, name: keys, table, bounds: NO_BOUNDS }, own, NO_CONCESSIONS);
+        const rows = await this.#add(
+          { key: `${key} keys`, name: keys, table, bounds: NO_BOUNDS, marked },
+          own,
+          NO_CONCESSIONS,
+        );
         statements.push(definition(keys, rows));
       }
       const bounds =
         references.length === 1 && !query.isDeclared
           ? await boundsOf(query.syntax.statement, references[0]!, duck)
           : NO_BOUNDS;
-      const view = { key, name: viewName(schema, name), table, bounds };
-      const rows = await this.#add(view, { ...query, hasHiddenRows: isCurrent }, concessions);
+      const view = { key, name: viewName(schema, name), table, bounds, marked };
+      const rows = await this.#add(view, { ...query, hasHiddenRows: places !== undefined }, concessions);
       const current = `from (${rows}) semi join (${places}) using (_partition, _offset)`;
       statements.push(definition(view.name, places === undefined ? rows : current));
     }
-    const scanTables = [...this.byId].map(([id, { keyType, valueType, ranges }]) => {
-      const recordsEstimate = ranges.reduce((sum, { from, to }) => sum + to - from, 0);
-      return { id, keyType, valueType, recordsEstimate };
-    });
-    duck.setTables(scanTables);
+    this.#setTables();
     for (const each of statements) await duck.ask(each);
+  }
+
+  /** They are found before the offsets of the rows, so that these include all records that have superseded others. */
+  async #marksOf(key: string, table: TopicTable, isCurrent: boolean, query: ViewQuery): Promise<TopicMarks | null> {
+    const { topic, format } = table;
+    if (query.isDeclared || query.syntax.isDescription || (isCurrent && format !== undefined)) return null;
+    const known = this.#reads.get(key);
+    if (known !== undefined) return known.marked;
+    if (query.snapshot !== undefined) await withinSnapshot([], query.snapshot, table, this.#parts);
+    const pinned = query.snapshot?.get(topic)?.ranges;
+    const marked = await this.#parts.findMarks({ topic, kind: isCurrent ? 'current' : 'ids', pinned });
+    for (const gap of marked?.gaps ?? []) this.#onGap(topic, gap);
+    return marked;
+  }
+
+  #setTables(...more: readonly ScanTable[]): void {
+    const scanTables = [...this.byId].map(([id, { keyType, valueType, ranges, read }]) => {
+      const recordsEstimate = ranges.reduce((sum, { from, to }) => sum + to - from, 0);
+      return { id, keyType, valueType, recordsEstimate, marks: read.marks };
+    });
+    this.#parts.duck.setTables([...scanTables, ...more]);
   }
 
   /** Returns the query for the view's rows. `key` names its source in all attempts. */
   async #add(
-    { key, name, table, bounds }: Pick<TopicView, 'table' | 'bounds'> & { readonly key: string; readonly name: string },
+    { key, name, table, bounds, marked }: ViewPlan,
     query: ViewQuery,
     concessions: Concessions,
   ): Promise<string> {
@@ -149,7 +178,11 @@ export class Views {
     if (read === undefined) {
       const ranges = query.isDeclared ? [] : await catalog.ranges(topic, bounds, (gap) => this.#onGap(topic, gap));
       const { snapshot } = query;
-      read = new TopicRead(snapshot ? await withinSnapshot(ranges, snapshot, table, this.#parts) : ranges, this.#parts);
+      read = new TopicRead(
+        snapshot ? await withinSnapshot(ranges, snapshot, table, this.#parts) : ranges,
+        this.#parts,
+        marked,
+      );
       await read.findStore(table, syntax);
       this.#reads.set(key, read);
     }
@@ -165,7 +198,13 @@ export class Views {
     };
     const typed = new TypedValues(id);
     this.#names.push(name);
-    const createView = async (rows: string): Promise<void> => void (await duck.ask(definition(name, rows)));
+    const { marks } = read;
+    const counting = (rows: string): string =>
+      marks === undefined ? rows : `from (${rows}) where ${COUNTS_FUNCTION}(${id}, _partition, _offset)`;
+    const createView = async (rows: string): Promise<void> => {
+      if (marks !== undefined) this.#setTables({ id, keyType, valueType, recordsEstimate: 0, marks });
+      await duck.ask(definition(name, counting(rows)));
+    };
     const stored = await read.storedRows({ id, table, columns, typed }, query, createView);
     const { ranges } = read;
     const scanned = stored !== undefined && ranges.length === 0 ? undefined : topicView(id, table, columns, typed);
@@ -184,7 +223,7 @@ export class Views {
       checks: typed.checks,
       read,
     });
-    return [stored, scanned].filter((each) => each !== undefined).join('\nunion all\n');
+    return counting([stored, scanned].filter((each) => each !== undefined).join('\nunion all\n'));
   }
 
   async drop(): Promise<void> {

@@ -1,12 +1,12 @@
 import { isSystemError } from '../../../base/index.ts';
 import type { ScanRange } from '../../scan/index.ts';
-import { DamagedStoreError, describePart, usableParts } from '../../store/index.ts';
+import { DamagedStoreError, describePart, hasAllOffsets, type Marks, usableParts } from '../../store/index.ts';
 import { readsOnlyNewest } from '../engine/newest.ts';
 import type { EngineParts } from '../engine/parts.ts';
 import { endsEarly, showsWholeRecords } from '../engine/query-forms.ts';
 import type { Syntax } from '../engine/syntax.ts';
 import { DECODED_KEY, type TopicTable } from '../engine/topic-table.ts';
-import type { Parameters } from '../messages.ts';
+import type { Parameters, TopicMarks } from '../messages.ts';
 import { chunkOf, type Suspect, suspectsIn } from './misfits.ts';
 import { joinedRanges, probedRanges, probeOf } from './narrowing.ts';
 import type { DescribedPart } from './parquet-rows.ts';
@@ -35,14 +35,23 @@ export class TopicRead {
   indexedRecords = 0;
   /** All offsets of the query. */
   readonly all: readonly ScanRange[];
+  readonly marked: TopicMarks | null;
+  /** The records that count, unless all do. */
+  readonly marks: Marks | undefined;
   readonly #parts: EngineParts;
   #stored: StoredTopic | undefined;
   #needsRecords = false;
   #unresolved: string | undefined;
 
-  constructor(ranges: readonly ScanRange[], parts: EngineParts) {
-    this.all = ranges;
-    this.ranges = ranges;
+  constructor(ranges: readonly ScanRange[], parts: EngineParts, marked: TopicMarks | null) {
+    const ends = new Map(marked?.ranges.map(({ partition, to }) => [partition, to]));
+    const withMarks = ranges.map((range) => ({ ...range, to: Math.min(range.to, ends.get(range.partition) ?? 0) }));
+    this.all = marked === null ? ranges : withMarks.filter(({ from, to }) => from < to);
+    this.ranges = this.all;
+    this.marked = marked;
+    const countsAll = ({ partition, from, to }: ScanRange): boolean =>
+      hasAllOffsets(marked!.marks.get(partition)!, from, to);
+    this.marks = marked === null || this.all.every(countsAll) ? undefined : marked.marks;
     this.#parts = parts;
   }
 

@@ -4,13 +4,13 @@ import { diskReserve, PRIVATE_FOLDER, volumeSize } from '../../../base/index.ts'
 /** Disk space left free for the log: a share of the disk, up to a maximum in bytes. */
 const FREE_SHARE = 0.05;
 const FREE_BYTES_MAX = 10 * 2 ** 30;
-/** Maximum share of the disk that parts and vectors take together. */
+/** Maximum share of the disk that parts, marks and vectors take together. */
 const STORE_SHARE = 0.5;
 
 /** 'none': the store must not grow. 'short': the log has taken much of what was left for it, so the store must shrink. */
 export type Room = 'enough' | 'none' | 'short';
 
-const FIGURES = ['parts', 'vectors', 'disk.reserve.bytes'] as const;
+const FIGURES = ['parts', 'vectors', 'marks', 'disk.reserve.bytes'] as const;
 
 /** The space of a node's store. The threads that write it share the figures. */
 export class DiskBudget {
@@ -31,12 +31,12 @@ export class DiskBudget {
   }
 
   roomOn({ totalBytes, freeBytes }: ReturnType<typeof volumeSize>): Room {
-    const [parts = 0, vectors = 0, setting = 0] = this.figures;
+    const [parts = 0, vectors = 0, marks = 0, setting = 0] = this.figures;
     // The store gives way well before the node refuses records.
     const reserve = diskReserve(setting, totalBytes);
     const forLog = Math.min(FREE_BYTES_MAX, totalBytes * FREE_SHARE);
     if (freeBytes < Math.max(forLog / 2, 2 * reserve)) return 'short';
-    return freeBytes > Math.max(forLog, 2.5 * reserve) && parts + vectors < totalBytes * STORE_SHARE
+    return freeBytes > Math.max(forLog, 2.5 * reserve) && parts + vectors + marks < totalBytes * STORE_SHARE
       ? 'enough'
       : 'none';
   }

@@ -9,7 +9,7 @@ import { Fetcher, KafkaClient } from '../../../client/index.ts';
 import { Decoder } from '../../../decoding/index.ts';
 import { remoteSchemas } from '../../../schemas/index.ts';
 import { nodeNetwork, type SearchablePartition } from '../../api/index.ts';
-import { LINK_FOLDER, namesIn } from '../parts/names.ts';
+import { LINK_FOLDER, MARKS_FOLDER, namesIn } from '../parts/names.ts';
 import { DiskBudget, type Room } from './disk-budget.ts';
 import type { FromThread, HostMethods, IndexerSetup, ToIndexer } from './messages.ts';
 import { PartitionIndex } from './partition-index.ts';
@@ -98,7 +98,7 @@ function open(partition: SearchablePartition, nowMs: number): void {
 /** Deletes the folders of partitions that left this node while it was not running. */
 function deleteStrangers(listed: ReadonlySet<string>): void {
   for (const name of namesIn(folder))
-    if (name !== LINK_FOLDER && !followed.has(name) && !listed.has(name))
+    if (name !== LINK_FOLDER && name !== MARKS_FOLDER && !followed.has(name) && !listed.has(name))
       rmSync(join(folder, name), { recursive: true, force: true });
 }
 

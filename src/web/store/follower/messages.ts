@@ -34,6 +34,7 @@ export interface PartitionState {
   readonly records: number;
   /** Offsets that are not in the store yet. */
   readonly lag: number;
+  readonly hasKeys: boolean;
 }
 
 export type FromThread =

@@ -160,9 +160,10 @@ export class PartitionIndex {
 
   state(): PartitionState {
     const { topicId, partition, from, to, revision } = this.#partition;
-    const state = { topicId, partition, sizeBytes: 0, records: 0, lag: Math.max(0, to - from) };
+    const state = { topicId, partition, sizeBytes: 0, records: 0, lag: Math.max(0, to - from), hasKeys: false };
     for (const part of this.#parts.all) {
       state.sizeBytes += part.fileBytes;
+      state.hasKeys ||= part.hasKeys;
       state.records += part.rowCount;
       if (part.revision === revision) state.lag -= Math.max(0, Math.min(part.next, to) - Math.max(part.first, from));
     }

@@ -13,6 +13,8 @@ export interface Part {
 
 /** In the folder of all indexes. Each SQL process has a folder in it. */
 export const LINK_FOLDER = 'in-use';
+/** In the same folder, with one for each table of keys. */
+export const MARKS_FOLDER = 'marks';
 
 const PART = /^(\d+)-(\d+)-([a-z0-9]+)\.parquet$/;
 

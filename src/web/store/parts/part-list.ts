@@ -1,6 +1,7 @@
 import { mkdirSync, rmSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { PRIVATE_FOLDER } from '../../../base/index.ts';
+import { shapeAt } from '../columns/shape.ts';
 import { mergedRows, rowsOf } from './merge.ts';
 import { namesIn, newPart, type Part, partsIn } from './names.ts';
 import { DamagedStoreError, describePart, type Origin, PartFile } from './part-file.ts';
@@ -21,6 +22,7 @@ const REPLACED_MS = 2_000;
 export interface KnownPart extends Part, Pick<Origin, 'epoch' | 'revision' | 'analyzer'> {
   readonly rowCount: number;
   readonly fileBytes: number;
+  readonly hasKeys: boolean;
   /** Its share of the limits of a part. */
   readonly weight: number;
 }
@@ -118,9 +120,10 @@ export class PartList {
   }
 
   #known(part: Part): KnownPart {
-    const { epoch, revision, analyzer, rowCount, bytes } = describePart(part.path);
+    const { epoch, revision, analyzer, rowCount, bytes, shape } = describePart(part.path);
     const weight = Math.max(Math.max(1, rowCount) / this.#rowsMax, bytes / BYTES_MAX);
-    return { ...part, epoch, revision, analyzer, rowCount, weight, fileBytes: statSync(part.path).size };
+    const hasKeys = shapeAt(shape, ['_key']) !== undefined;
+    return { ...part, epoch, revision, analyzer, rowCount, weight, hasKeys, fileBytes: statSync(part.path).size };
   }
 
   #runToMerge(isCurrent: (part: KnownPart) => boolean, growth: number): readonly KnownPart[] | undefined {

@@ -13,6 +13,7 @@ const USUAL_ANSWERS = {
   emptiedGroups: () => [],
   analyzer: () => 'standard',
   timeFields: () => [],
+  documentIds: () => null,
   setups: () => null,
   topicTimes: () => [],
   unsearchableTopics: (topics: string[]) => topics,

@@ -178,6 +178,13 @@ export class TestStore implements AsyncDisposable {
     return JSON.parse(await this.#text(0, path, body));
   }
 
+  /** The items of a `_bulk` request with these actions and documents. */
+  async bulk(index: string, lines: readonly object[], server = 0): Promise<Json[]> {
+    const body = lines.map((line) => `${JSON.stringify(line)}\n`).join('');
+    const { items } = JSON.parse(await this.#text(server, `/${index}/_bulk`, body));
+    return items.map((item: object) => Object.values(item)[0]);
+  }
+
   async #text(server: number, path: string, body?: object | string): Promise<string> {
     const text = typeof body === 'object' ? JSON.stringify(body) : body;
     const post = { method: 'POST', headers: { 'content-type': 'application/json' }, body: text! };
