@@ -62,9 +62,17 @@ try {
   console.log(`look-up: median ${median} ms, p99 ${p99} ms`);
   console.log(`memory of the node: ${before} MB before, ${residentMegabytes(broker.pid)} MB after`);
   const old = KEYS - Math.ceil(KEYS / 10);
-  await timed('search', async () => (await ask('/t/_count?q=version:1&current=true&timeout=10m')).count, old);
   const query = 'select count(*) as n from t__current where version = 1';
-  await timed('SQL', async () => (await ask('/_sql', { query, timeout_secs: 600 })).rows[0].n, old);
+  // The second round has a warm engine, and a new record, so that no earlier result can answer it.
+  for (const round of ['first', 'after a write']) {
+    await timed(
+      `search, ${round}`,
+      async () => (await ask('/t/_count?q=version:1&current=true&timeout=10m')).count,
+      old,
+    );
+    await timed(`SQL, ${round}`, async () => (await ask('/_sql', { query, timeout_secs: 600 })).rows[0].n, old);
+    await write(KEYS, 2);
+  }
 } finally {
   kafka.close();
   await broker.kill();
