@@ -1,6 +1,6 @@
 import { counted, HttpError } from '../base/index.ts';
 import { isRetriable, type KafkaClient, KafkaError, RefusedRecordsError, sendBatch } from '../client/index.ts';
-import { buildBatch, partitionForKey, RecordBatchBuilder } from '../protocol/index.ts';
+import { buildBatch, Compression, partitionForKey, RecordBatchBuilder } from '../protocol/index.ts';
 import type { OutgoingRecord } from './input-record.ts';
 import { NO_RULES, type TopicRules } from './topic-rules.ts';
 import { type Outcome, type SentRecord, sendValidRecords } from './valid-records.ts';
@@ -9,6 +9,8 @@ import { type Outcome, type SentRecord, sendValidRecords } from './valid-records
 const KEYLESS_RECORDS = 100;
 /** A batch is complete at this size, which is well below the default `max.message.bytes`. */
 const BATCH_BYTES = 512 * 1024;
+/** Smaller batches gain too little from compression. */
+const COMPRESSED_BYTES_MIN = 4 * 1024;
 /** Upper bounds for what a record and a header take in a batch besides their bytes. */
 const RECORD_BYTES = 36;
 const HEADER_BYTES = 10;
@@ -142,7 +144,7 @@ export class Outbox {
     throw error;
   }
 
-  /** As `send`, but a record that the broker refuses has its error in the result, and the others are stored. */
+  /** As `send`, for logs: batches are compressed, and a record that the broker refuses has its error in the result, while the others are stored. */
   async sendValid(kafka: KafkaClient, signal: AbortSignal): Promise<Outcome[]> {
     const outcomes = new Array<Outcome>(this.#count);
     const failed = new AbortController();
@@ -151,7 +153,11 @@ export class Outbox {
       [...this.#batches].map(async ([partition, batches]) => {
         try {
           for (let batch = batches.shift(); batch !== undefined; batch = batches.shift()) {
-            const own = await sendValidRecords(kafka, { topic: this.#topic, partition }, batch.builder.build(), stop);
+            const { sizeBytes } = batch.builder;
+            // A larger batch is one record, for which `max.message.bytes` keeps its meaning.
+            const isCompressed = sizeBytes >= COMPRESSED_BYTES_MIN && sizeBytes <= BATCH_BYTES;
+            const bytes = batch.builder.build(isCompressed ? Compression.Zstd : Compression.None);
+            const own = await sendValidRecords(kafka, { topic: this.#topic, partition }, bytes, stop);
             for (const [position, index] of batch.indexes.entries()) outcomes[index] = own[position]!;
           }
         } catch (error) {

@@ -97,9 +97,8 @@ export class RecordBatchBuilder {
   }
 
   /** Returns the finished batch in a buffer of its own. The builder cannot be used afterwards. */
-  build(): Buffer {
+  build(compression = this.#options.compression ?? header.Compression.None): Buffer {
     const options = this.#options;
-    const compression = options.compression ?? header.Compression.None;
     let batch = this.#buffer.subarray(0, this.#position);
     if (compression !== header.Compression.None) {
       const records = compress(compression, batch.subarray(header.HEADER_BYTES));

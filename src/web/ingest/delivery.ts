@@ -8,6 +8,7 @@ import {
   KafkaError,
   topicRefusal,
 } from '../../client/index.ts';
+import { ConfigSource } from '../../config/index.ts';
 import { Outbox, type SentRecord } from '../../json-records/index.ts';
 import { ErrorCode, type RecordInput } from '../../protocol/index.ts';
 import { disconnectSignal, type WebServices } from '../api/index.ts';
@@ -109,16 +110,19 @@ export async function openTopic(services: WebServices, name: string): Promise<nu
   return kafka.retry(async () => (await count()) ?? Promise.reject(new KafkaError(LEADER_NOT_AVAILABLE, null, name)));
 }
 
-/** A new topic as the templates want it. Their count of replicas can only raise the default, which protects the records. */
+/**
+ * A new topic as the templates want it. Their count of replicas can only raise the default, which protects the records.
+ * Unless they or `num.partitions` say otherwise, each broker leads one partition.
+ */
 export async function plannedTopic({ host, kafka, config }: WebServices, name: string) {
   const setups = await host.shared.get(sharedSetups).current();
-  const {
-    partitions = -1,
-    replicas = 0,
-    retentionMs,
-  } = setups.planOf(await templatesOf(host, setups, name, 'settings'));
+  const plan = setups.planOf(await templatesOf(host, setups, name, 'settings'));
+  const { replicas = 0, retentionMs } = plan;
+  const brokers = (await kafka.metadata([])).brokers.length;
+  const isChosen = config.sources('num.partitions').some(({ source }) => source !== ConfigSource.Default);
+  const partitions = plan.partitions ?? (isChosen ? -1 : brokers);
   const wantsMore = replicas + 1 > config.number('default.replication.factor');
-  const replicationFactor = wantsMore ? Math.min(replicas + 1, (await kafka.metadata([])).brokers.length) : -1;
+  const replicationFactor = wantsMore ? Math.min(replicas + 1, brokers) : -1;
   const settings: (readonly [string, string])[] =
     retentionMs === undefined ? [] : [['retention.ms', String(retentionMs)]];
   return { name, partitions, replicationFactor, settings };

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { after, suite, test } from 'node:test';
 import { constants, gzipSync, zstdCompressSync } from 'node:zlib';
-import { createTopics, deleteTopics, describeSettings, ResourceType } from '../../../src/client/index.ts';
+import { createTopics, deleteTopics, describeSettings, Fetcher, ResourceType } from '../../../src/client/index.ts';
+import { batchHeader, Compression, iterateBatches } from '../../../src/protocol/index.ts';
 import { searchModule } from '../../../src/web/elastic/index.ts';
 import { type ServedWeb, startAnsweredWeb, startWeb } from '../host/support/web.ts';
 import { storedIn, valuesIn } from './support/stored.ts';
@@ -45,6 +46,22 @@ suite('_bulk', () => {
     const [settings] = await describeSettings(web.services.kafka, [resource], ['searchable', 'search.analyzer']);
     assert.deepEqual(settings!.map(({ value }) => value).sort(), ['logs', 'true']);
     assert.equal(await (await fetch(`${web.url}/first/_source/first-0-0`)).text(), document);
+  });
+
+  test('compresses many lines, but not a single short one', async () => {
+    const many = Array.from({ length: 200 }, (_, n) => JSON.stringify({ message: 'the same words in each line', n }));
+    await bulk('/packed/_bulk', lines(...many.flatMap((line) => [INDEX, line])));
+    await bulk('/packed/_bulk', lines(INDEX, '{}'));
+    const position = { topic: 'packed', partition: 0, offset: 0 };
+    const { bytes } = await new Fetcher(web.services.kafka).read(position, { maxBytes: 1e6, maxWaitMs: 0 });
+    const codecs = [...iterateBatches(bytes)].map((at) => batchHeader.compression(bytes, at));
+    assert.deepEqual(
+      [codecs, await valuesIn(web, 'packed')],
+      [
+        [Compression.Zstd, Compression.None],
+        [...many, '{}'],
+      ],
+    );
   });
 
   test('returns its documents in _source as they were sent, and other records in their form', async () => {
