@@ -19,7 +19,7 @@ export {
 export { TextTable } from './columns/text-table.ts';
 export { grown, Texts } from './columns/texts.ts';
 export { DiskBudget } from './follower/disk-budget.ts';
-export { type LogPiece, type LogSource, logRecords } from './follower/log-records.ts';
+export { type LogPiece, type LogSource, logRecords, ownNetwork } from './follower/log-records.ts';
 export type { HostMethods } from './follower/messages.ts';
 export { findMarks, knownIds } from './marks/marker.ts';
 export type { DocumentId, Marks, MarksKind } from './marks/messages.ts';
@@ -35,6 +35,6 @@ export {
   usableParts,
 } from './parts/usable-parts.ts';
 export { BROKEN_JSON, headersJson, OPAQUE, whyUndecoded } from './rows/record-texts.ts';
-export { type IndexStatus, type Store, type StoreThread, sharedStore } from './store.ts';
+export { type Follower, type IndexStatus, type Store, type StoreThread, sharedStore } from './store.ts';
 export { type Found, MANY } from './words/lists.ts';
 export { Words, type WordTest } from './words/words-reader.ts';

@@ -31,11 +31,19 @@ export interface IndexStatus {
 
 export type StoreThread<Methods extends ChannelMethods<Methods>> = Thread<Methods, Exclude<FromThread, ChannelMessage>>;
 
+/** Other derived data that follows the server with the parts. */
+export interface Follower {
+  readonly isBusy: boolean;
+  /** Must not reject. */
+  poll(): Promise<void>;
+}
+
 /** The store of this node, with parts for each partition that has a replica here. Every node makes its own. */
 export class Store {
   /** For hard links to the parts that SQL queries are reading. */
   readonly linkFolder: string | undefined;
   readonly budget = new DiskBudget();
+  readonly followers = new Set<Follower>();
   readonly marksThread: StoreThread<MarksMethods>;
   readonly #host: WebHost;
   readonly #setup: IndexerSetup | undefined;
@@ -58,6 +66,7 @@ export class Store {
       figures: this.budget.figures,
     };
     this.marksThread = this.newThread('web/store/marks/marks', marks);
+    this.#timer = setTimeout(() => void this.#poll(), 0).unref();
     if (facts.dataDir === null) return;
     this.#setup = { facts, folder: indexFolder(facts.dataDir), partRows, figures: this.budget.figures };
     this.#indexer = this.newThread('web/store/follower/indexer', this.#setup);
@@ -68,7 +77,6 @@ export class Store {
     } catch (error) {
       host.logger.warn({ err: error }, `cannot delete ${this.linkFolder}; delete it by hand`);
     }
-    this.#timer = setTimeout(() => void this.#follow(), 0);
   }
 
   /** Topics are indexed even while no client is connected. */
@@ -157,6 +165,13 @@ export class Store {
     await Promise.all([this.#indexer?.close(), this.marksThread.close()]);
   }
 
+  async #poll(): Promise<void> {
+    await Promise.all([this.#setup && this.#follow(), ...this.followers.values().map((each) => each.poll())]);
+    const isBusy = this.isBusy || this.followers.values().some((each) => each.isBusy);
+    if (!this.#isClosed)
+      this.#timer = setTimeout(() => void this.#poll(), isBusy ? FOLLOW_MS : POLL_INTERVAL_MS).unref();
+  }
+
   async #follow(): Promise<void> {
     const { ownNode, facts, config, logger } = this.#host;
     try {
@@ -168,9 +183,6 @@ export class Store {
     } catch (error) {
       logger.debug({ err: error }, 'the server does not say which topics have a search index');
     }
-    if (this.#isClosed) return;
-    this.#timer = setTimeout(() => void this.#follow(), this.isBusy ? FOLLOW_MS : POLL_INTERVAL_MS);
-    this.#timer.unref();
   }
 
   /** Has the superseded records of new parts marked, so that queries need to read only the newest keys. */

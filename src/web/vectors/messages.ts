@@ -1,5 +1,5 @@
 import type { SchemaMethods } from '../../schemas/index.ts';
-import type { NodeFacts, NodeQuestions } from '../api/index.ts';
+import type { NodeFacts, NodeQuestions, VectorTopic } from '../api/index.ts';
 import type { ServiceAddress } from './embedding-service.ts';
 import type { VectorStatus } from './topic-files.ts';
 
@@ -25,4 +25,10 @@ export interface VectorHostMethods extends SchemaMethods {
   readonly ask: (question: { readonly name: keyof NodeQuestions; readonly parameter: unknown }) => Promise<unknown>;
   readonly report: (report: VectorReport) => void;
   readonly warn: (message: string) => void;
+}
+
+/** The topics with vectors, after each poll. */
+export interface VectorList {
+  readonly kind: 'topics';
+  readonly topics: readonly VectorTopic[];
 }

@@ -11,7 +11,7 @@ import { TextBatches } from './text-batches.ts';
 import { type FileTools, type Survey, TopicFiles, type VectorStatus } from './topic-files.ts';
 import type { VectorFolder } from './vector-folder.ts';
 
-export const POLL_MS = 500;
+const POLL_MS = 500;
 /** Partitions of a topic whose vectors are made at a time, each with one request to the service. */
 const PARTITIONS_AT_ONCE = 4;
 

@@ -3,13 +3,11 @@ import type { VectorTrouble } from '../../api/index.ts';
 import type { SchemaMethods } from '../../schemas/index.ts';
 import { FairLimiter, type UserName, type VectorTopic, vectorsFolder, type WebHost } from '../api/index.ts';
 import { SearchError } from '../search/index.ts';
-import { namesIn, type StoreThread, sharedStore } from '../store/index.ts';
+import { type Follower, namesIn, type StoreThread, sharedStore } from '../store/index.ts';
 import { serviceAddress } from './embedding-service.ts';
 import { folderOf } from './file-names.ts';
-import type { VectorHostMethods, VectorReport, VectorSetup } from './messages.ts';
+import type { VectorHostMethods, VectorList, VectorReport, VectorSetup } from './messages.ts';
 
-/** Interval for polling whether any topic has vectors, while some have and while none has. */
-const [POLL_MS, IDLE_POLL_MS] = [1_000, 5_000];
 /** Vectors are late if they have not advanced for this long, or have lagged by more than this many records. */
 const [KEEPING_UP_RECORDS, LATE_MS] = [1_000, 600_000];
 /** How long the diagnosis mentions records that have failed. */
@@ -21,14 +19,13 @@ const [SEARCHES_MAX, WAITING_MAX] = [4, 64];
 export const NEEDS_FOLDER = 'vectors of texts need a server with a data folder';
 
 /** The vectors of this node. Runs the thread that keeps them, and tells the server about their troubles. */
-export class VectorStore {
+export class VectorStore implements Follower {
   readonly #searches = new FairLimiter(SEARCHES_MAX);
   readonly #host: WebHost;
   readonly #root: string | undefined;
   /** By folder. `completeMs`: when the vectors last kept up with the records. */
   readonly #reports = new Map<string, VectorReport & { readonly completeMs: number }>();
   #thread: StoreThread<object> | undefined;
-  #timer: NodeJS.Timeout | undefined;
   /** The server may still have the troubles of an earlier web process. */
   #told: string | undefined;
   #isClosed = false;
@@ -38,7 +35,7 @@ export class VectorStore {
     this.#host = host;
     const { dataDir } = host.facts;
     this.#root = dataDir === null ? undefined : vectorsFolder(dataDir);
-    this.#timer = setTimeout(() => void this.#poll(), 0).unref();
+    host.shared.get(sharedStore).followers.add(this);
   }
 
   get reports(): readonly VectorReport[] {
@@ -66,11 +63,10 @@ export class VectorStore {
 
   async close(): Promise<void> {
     this.#isClosed = true;
-    clearTimeout(this.#timer);
     await this.#thread?.close();
   }
 
-  async #poll(): Promise<void> {
+  async poll(): Promise<void> {
     const { ownNode, logger } = this.#host;
     try {
       const topics = await ownNode.ask('vectorTopics', null);
@@ -80,7 +76,7 @@ export class VectorStore {
       if (!this.isBusy) await this.#thread?.stop();
       else if (!this.#isClosed) {
         this.#thread ??= this.#newThread();
-        this.#thread.start();
+        this.#thread.tell({ kind: 'topics', topics } satisfies VectorList);
       }
       const troubles = topics.flatMap((each) => this.#troubleOf(each) ?? []);
       if (JSON.stringify(troubles) !== this.#told) await ownNode.ask('vectorReport', troubles);
@@ -88,8 +84,6 @@ export class VectorStore {
     } catch (error) {
       logger.debug({ err: error }, 'the server does not say which topics have vectors');
     }
-    if (!this.#isClosed)
-      this.#timer = setTimeout(() => void this.#poll(), this.isBusy ? POLL_MS : IDLE_POLL_MS).unref();
   }
 
   #troubleOf(own: VectorTopic): VectorTrouble | undefined {

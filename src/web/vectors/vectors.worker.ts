@@ -1,17 +1,16 @@
 // Worker thread that makes and copies this node's vectors.
 import { rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { parentPort, workerData } from 'node:worker_threads';
 import { Channel, type ChannelMessage, isSystemError } from '../../base/index.ts';
-import { Fetcher, KafkaClient } from '../../client/index.ts';
+import { Fetcher } from '../../client/index.ts';
 import { Decoder } from '../../decoding/index.ts';
 import { remoteSchemas } from '../../schemas/index.ts';
-import { nodeNetwork, type VectorTopic } from '../api/index.ts';
-import { DiskBudget, namesIn } from '../store/index.ts';
+import type { VectorTopic } from '../api/index.ts';
+import { DiskBudget, namesIn, ownNetwork } from '../store/index.ts';
 import { folderOf } from './file-names.ts';
-import type { VectorHostMethods, VectorSetup } from './messages.ts';
-import { type FollowerTools, NO_STATUS, POLL_MS, TopicFollower } from './topic-follower.ts';
+import type { VectorHostMethods, VectorList, VectorSetup } from './messages.ts';
+import { type FollowerTools, NO_STATUS, TopicFollower } from './topic-follower.ts';
 import { UNUSED_MARK, VectorFolder } from './vector-folder.ts';
 
 /** How long the vectors of a topic stay after it is deleted or has `vector.enabled` off, and after its source changed. */
@@ -24,12 +23,9 @@ const followers = new Map<string, TopicFollower>();
 const { facts, folder: root, address, figures } = workerData as VectorSetup;
 const budget = new DiskBudget(figures);
 const channel = new Channel<VectorHostMethods>((message) => parentPort!.postMessage(message));
-parentPort!.on('message', (message: ChannelMessage) => channel.receive(message));
+parentPort!.on('message', (message: VectorList | ChannelMessage) => channel.receive(message) || update(message));
 const ask: FollowerTools['ask'] = (name, parameter) => channel.call('ask', { name, parameter }) as never;
-const network =
-  facts.login === undefined
-    ? new KafkaClient([facts.kafka], 'chronik-vectors')
-    : nodeNetwork(facts.nodeId, (request) => ask('relay', request));
+const network = ownNetwork(facts, 'chronik-vectors', (request) => ask('relay', request));
 const schemas = remoteSchemas(channel);
 const tools: FollowerTools = {
   ...{ network, ask, address, schemas },
@@ -85,13 +81,12 @@ function isWorking(folder: string): boolean {
   return follower?.error === null && follower.status.sizeBytes > 0;
 }
 
-for (;;) {
-  listed = new Map((await ask('vectorTopics', null)).map((each) => [folderOf(each.topicId, each.source!), each]));
+function update({ topics }: VectorList): void {
+  listed = new Map(topics.map((each) => [folderOf(each.topicId, each.source!), each]));
   for (const [folder, topic] of listed) if (!followers.has(folder)) void follow(folder, topic);
   budget.note(
     'vectors',
     [...followers.values()].reduce((sum, { status }) => sum + status.sizeBytes, 0),
   );
   deleteUnused();
-  await sleep(POLL_MS);
 }

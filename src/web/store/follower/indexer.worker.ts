@@ -5,12 +5,13 @@ import { basename, dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parentPort, workerData } from 'node:worker_threads';
 import { Channel } from '../../../base/index.ts';
-import { Fetcher, KafkaClient } from '../../../client/index.ts';
+import { Fetcher } from '../../../client/index.ts';
 import { Decoder } from '../../../decoding/index.ts';
 import { remoteSchemas } from '../../../schemas/index.ts';
-import { nodeNetwork, type SearchablePartition } from '../../api/index.ts';
+import type { SearchablePartition } from '../../api/index.ts';
 import { LINK_FOLDER, MARKS_FOLDER, namesIn } from '../parts/names.ts';
 import { DiskBudget, type Room } from './disk-budget.ts';
+import { ownNetwork } from './log-records.ts';
 import type { FromThread, HostMethods, IndexerSetup, ToIndexer } from './messages.ts';
 import { PartitionIndex } from './partition-index.ts';
 
@@ -32,10 +33,7 @@ interface Followed {
 const { folder, facts, partRows, figures } = workerData as IndexerSetup;
 const budget = new DiskBudget(figures);
 const channel = new Channel<HostMethods>(tell);
-const network =
-  facts.login === undefined
-    ? new KafkaClient([facts.kafka], 'chronik-search')
-    : nodeNetwork(facts.nodeId, (request) => channel.call('relay', request));
+const network = ownNetwork(facts, 'chronik-search', (request) => channel.call('relay', request));
 const tools = {
   network,
   fetcher: new Fetcher(network),

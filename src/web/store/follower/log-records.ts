@@ -1,5 +1,13 @@
-import { batchRecords, eachRecord, type Fetcher, type ReadNetwork, visibleBatches } from '../../../client/index.ts';
+import {
+  batchRecords,
+  eachRecord,
+  type Fetcher,
+  KafkaClient,
+  type ReadNetwork,
+  visibleBatches,
+} from '../../../client/index.ts';
 import { batchHeader, iterateBatches, type KafkaRecord } from '../../../protocol/index.ts';
+import { type NodeFacts, nodeNetwork } from '../../api/index.ts';
 import { type KnownPartition, readCommittedRange } from '../../scan/index.ts';
 
 /** Fewer records than this are fetched from the broker instead of being read from segment files. */
@@ -9,6 +17,11 @@ const FETCH_BYTES = 1024 * 1024;
 export interface LogSource {
   readonly network: ReadNetwork;
   readonly fetcher: Pick<Fetcher, 'read'>;
+}
+
+/** Reads with the permissions of the node. */
+export function ownNetwork(facts: NodeFacts, clientId: string, relay: Parameters<typeof nodeNetwork>[1]): ReadNetwork {
+  return facts.login === undefined ? new KafkaClient([facts.kafka], clientId) : nodeNetwork(facts.nodeId, relay);
 }
 
 export interface LogPiece {

@@ -3,13 +3,14 @@ import { rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { parentPort, workerData } from 'node:worker_threads';
 import { Channel, type ChannelMessage } from '../../../base/index.ts';
-import { Fetcher, groupByLeader, KafkaClient, KafkaError, type ReadNetwork } from '../../../client/index.ts';
+import { Fetcher, groupByLeader, type KafkaClient, KafkaError, type ReadNetwork } from '../../../client/index.ts';
 import { Decoder } from '../../../decoding/index.ts';
 import { offsetForLeaderEpochApi } from '../../../protocol/generated/offset-for-leader-epoch.ts';
 import { remoteSchemas } from '../../../schemas/index.ts';
-import { FairLimiter, nodeNetwork, statusOf } from '../../api/index.ts';
+import { FairLimiter, statusOf } from '../../api/index.ts';
 import { UserClients } from '../../scan/index.ts';
 import { DiskBudget } from '../follower/disk-budget.ts';
+import { ownNetwork } from '../follower/log-records.ts';
 import type { FromThread, HostMethods } from '../follower/messages.ts';
 import { namesIn, partsIn } from '../parts/names.ts';
 import type { MarkedTopic, MarksMethods, MarksRequest, MarksSetup } from './messages.ts';
@@ -34,10 +35,7 @@ const channel: Channel<HostMethods> = new Channel<HostMethods>(tell, {
 } satisfies MarksMethods);
 parentPort!.on('message', (message: ChannelMessage) => channel.receive(message));
 
-const ofNode: ReadNetwork =
-  facts.login === undefined
-    ? new KafkaClient([facts.kafka], 'chronik-search')
-    : nodeNetwork(facts.nodeId, (request) => channel.call('relay', request));
+const ofNode: ReadNetwork = ownNetwork(facts, 'chronik-search', (request) => channel.call('relay', request));
 const [clients, schemas, budget] = [new UserClients('chronik-search'), remoteSchemas(channel), new DiskBudget(figures)];
 const [cache, largeTurns] = [prefixCache(bytesMax / 8), new FairLimiter(1)];
 const tools: MarksTools = {
