@@ -316,3 +316,30 @@ test('offsets that only the leader still has are left to the scan', async (t) =>
   );
   assert.deepEqual([findings.total, rest], [10, [{ partition: 0, from: 0, to: 40 }]]);
 });
+
+test('a backlog is indexed from its newest records, and then completely', async (t) => {
+  const { log, index, append } = await indexed(t);
+  index.delete();
+  append(950);
+  const small = log.open(10);
+  await small.follow(new AbortController().signal);
+  assert.deepEqual(
+    partsIn(log.partition.folder).map(({ first }) => first),
+    [960],
+  );
+  await log.catchUp(small);
+  assert.deepEqual([small.state().records, small.state().lag], [1_000, 0]);
+});
+
+test('an evicted part is scanned, stays evicted across a restart, and is built again when there is room', async (t) => {
+  const { log, index, append, found } = await indexed(t);
+  append(10);
+  await log.catchUp(index);
+  assert.ok(index.evictOldest() > 0);
+  const again = log.open();
+  await log.catchUp(again);
+  assert.deepEqual([await found(), log.damaged], [[10, 50], []]);
+  again.refillBytes = 1e6;
+  await log.catchUp(again);
+  assert.deepEqual(await found(), [60, 0]);
+});

@@ -25,19 +25,38 @@ export class DiskBudget {
   }
 
   room(folder: string): Room {
-    // The folder may have been deleted.
-    mkdirSync(folder, PRIVATE_FOLDER);
-    return this.roomOn(volumeSize(statfsSync(folder)));
+    return this.roomOn(volumeOf(folder));
   }
 
-  roomOn({ totalBytes, freeBytes }: ReturnType<typeof volumeSize>): Room {
+  roomOn(volume: Volume): Room {
+    const { spareBytes, isShort } = this.#measure(volume);
+    return isShort ? 'short' : spareBytes > 0 ? 'enough' : 'none';
+  }
+
+  /** By how much the store may grow; negative if it is too large. */
+  spareBytes(folder: string): number {
+    return this.#measure(volumeOf(folder)).spareBytes;
+  }
+
+  #measure({ totalBytes, freeBytes }: Volume): { readonly spareBytes: number; readonly isShort: boolean } {
     const [parts = 0, vectors = 0, marks = 0, setting = 0] = this.figures;
     // The store gives way well before the node refuses records.
     const reserve = diskReserve(setting, totalBytes);
     const forLog = Math.min(FREE_BYTES_MAX, totalBytes * FREE_SHARE);
-    if (freeBytes < Math.max(forLog / 2, 2 * reserve)) return 'short';
-    return freeBytes > Math.max(forLog, 2.5 * reserve) && parts + vectors + marks < totalBytes * STORE_SHARE
-      ? 'enough'
-      : 'none';
+    return {
+      spareBytes: Math.min(
+        freeBytes - Math.max(forLog, 2.5 * reserve),
+        totalBytes * STORE_SHARE - parts - vectors - marks,
+      ),
+      isShort: freeBytes < Math.max(forLog / 2, 2 * reserve),
+    };
   }
+}
+
+type Volume = ReturnType<typeof volumeSize>;
+
+function volumeOf(folder: string): Volume {
+  // The folder may have been deleted.
+  mkdirSync(folder, PRIVATE_FOLDER);
+  return volumeSize(statfsSync(folder));
 }

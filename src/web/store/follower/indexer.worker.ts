@@ -20,6 +20,9 @@ const FORGET_MS = 60_000;
 const PAUSE_WITHOUT_RECORDS_MS = 500;
 const PAUSE_AFTER_ERROR_MS = 5_000;
 const REPORT_MS = 1_000;
+const EVICTION_WARNING_MS = 86_400_000;
+/** Evicted parts are built again while the store could grow by this share besides, so that they are not evicted at once. */
+const HEADROOM = 0.1;
 
 interface Followed {
   readonly index: PartitionIndex;
@@ -131,11 +134,14 @@ function takeMessages(): void {
 
 const ROOM_MESSAGES: Readonly<Record<Room, string>> = {
   enough: 'search indexes go on',
-  none: 'search indexes wait, and new records are scanned: the disk is almost full, or they take half of it',
+  none: 'search indexes wait, and new records are scanned: the disk is almost full, or other derived data takes half of it',
   short: 'search indexes are deleted, and records are scanned: the log needs the last space of the disk',
 };
+const EVICTION_MESSAGE =
+  'the oldest parts of the search indexes leave the disk, and their records are scanned: add disk space, or shorten the retention';
 let room: Room = 'enough';
 let reportedMs = Number.NEGATIVE_INFINITY;
+let warnedMs = Number.NEGATIVE_INFINITY;
 
 /** Reports the states, and keeps the indexes within their share of the disk. */
 function report(): void {
@@ -143,15 +149,37 @@ function report(): void {
   reportedMs = performance.now();
   const all = [...followed.values()].map(({ index }) => ({ index, state: index.state() }));
   tell({ kind: 'states', states: all.map(({ state }) => state) });
-  budget.note(
-    'parts',
-    all.reduce((sum, { state }) => sum + state.sizeBytes, 0),
-  );
+  const sizes = new Map(all.map(({ index, state }) => [index, state.sizeBytes]));
   const before = room;
-  room = budget.room(folder);
-  if (room !== before) tell({ kind: 'problem', message: ROOM_MESSAGES[room] });
-  let left = room === 'short' ? all.sort((a, b) => b.state.sizeBytes - a.state.sizeBytes) : [];
-  while (left.length > 0) left = left.filter(({ index }) => budget.room(folder) === 'short' && index.dropOldest());
+  try {
+    makeRoom(sizes);
+  } finally {
+    room = budget.room(folder);
+    if (room !== before) tell({ kind: 'problem', message: ROOM_MESSAGES[room] });
+  }
+}
+
+/** The oldest parts of the largest indexes leave the disk, so that new records of all topics are indexed. */
+function makeRoom(sizes: Map<PartitionIndex, number>): void {
+  const all = [...sizes.keys()];
+  let bytes = sizes.values().reduce((sum, size) => sum + size, 0);
+  budget.note('parts', bytes);
+  const spareBytes = budget.spareBytes(folder);
+  for (const index of all) index.refillBytes = (spareBytes - HEADROOM * bytes) / 2;
+  // Parts stay if even an empty store would have no room, unless the log needs their space.
+  const goals: readonly Room[] = spareBytes + bytes > 0 ? ['enough'] : ['enough', 'none'];
+  while (sizes.size > 0 && !goals.includes(budget.room(folder))) {
+    const [largest, size] = sizes.entries().reduce((a, b) => (b[1] > a[1] ? b : a));
+    const freed = largest.evictOldest();
+    if (freed === 0) sizes.delete(largest);
+    else sizes.set(largest, size - freed);
+    bytes -= freed;
+    budget.note('parts', bytes);
+    if (freed === 0 || performance.now() - warnedMs < EVICTION_WARNING_MS) continue;
+    warnedMs = performance.now();
+    tell({ kind: 'problem', message: EVICTION_MESSAGE });
+  }
+  if (budget.room(folder) === 'short') for (const index of all) index.dropAll();
 }
 
 /** One step for each partition that has something to do. Returns whether any had. */
@@ -175,10 +203,11 @@ async function round(step: (entry: Followed) => boolean | Promise<boolean>): Pro
 }
 
 async function follow(entry: Followed): Promise<boolean> {
-  if (!entry.index.isBehind || entry.index.isEarly(queried.has(entry.topicId) ? 'queried' : 'unused')) return false;
+  const use = queried.has(entry.topicId) ? 'queried' : 'unused';
+  if (!entry.index.isBehind || entry.index.isEarly(use)) return false;
   // Each fetch from a deleted topic would hold up the other indexes until its retries end.
   if (entry.namedMs < listedMs) return false;
-  const hasAdvanced = await entry.index.follow(signal);
+  const hasAdvanced = await entry.index.follow(signal, use);
   if (!hasAdvanced) entry.pausedUntilMs = performance.now() + PAUSE_WITHOUT_RECORDS_MS;
   return hasAdvanced;
 }

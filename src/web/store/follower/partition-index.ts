@@ -2,9 +2,11 @@ import { rmSync } from 'node:fs';
 import type { Decoder } from '../../../decoding/index.ts';
 import { RecordsError } from '../../../protocol/index.ts';
 import type { SearchablePartition } from '../../api/index.ts';
+import type { ScanRange } from '../../scan/index.ts';
 import { mergedRows } from '../parts/merge.ts';
 import { createdMs, epochAt, hasDiverged } from '../parts/names.ts';
 import { BYTES_MAX, type KnownPart, noteSchema, PartList } from '../parts/part-list.ts';
+import { restOf } from '../parts/usable-parts.ts';
 import { RecordRows } from '../rows/record-rows.ts';
 import { type LogSource, logRecords } from './log-records.ts';
 import type { PartitionState } from './messages.ts';
@@ -23,6 +25,8 @@ const STEP_MS = 4_000;
 const PACE_MS = { queried: 2_000, unused: 7_000 };
 /** A step does not wait if the new records will fill this share of a part. */
 const ENOUGH = 0.7;
+/** A backlog is indexed from its end, in pieces of about this many parts. */
+const BACKLOG_PARTS = 4;
 /** Time without new records after which small parts are merged sooner. */
 const IDLE_MS = 2_000;
 /** Interval for noticing files that were deleted by hand. */
@@ -38,6 +42,8 @@ export interface IndexTools extends LogSource {
 
 /** Follows one partition. The only writer of its parts. No method may be called while another is running. */
 export class PartitionIndex {
+  /** An outline of a part up to this size is built again. */
+  refillBytes = 0;
   readonly #folder: string;
   readonly #tools: IndexTools;
   readonly #parts: PartList;
@@ -81,25 +87,37 @@ export class PartitionIndex {
 
   /** Whether there are records to index, or parts to build again. */
   get isBehind(): boolean {
-    return this.#gap() !== undefined || this.#outdated() !== undefined;
+    return this.#gaps().length > 0 || this.#outdated() !== undefined;
   }
 
   /** Whether the next step should wait for more records. */
   isEarly(use: keyof typeof PACE_MS): boolean {
-    const { from = 0, to = 0 } = this.#gap() ?? {};
+    const gaps = this.#gaps();
+    return gaps.length <= 1 && this.#waits(gaps[0], use);
+  }
+
+  #waits(gap: ScanRange | undefined, use: keyof typeof PACE_MS): boolean {
+    const { from = 0, to = this.#partition.to } = gap ?? {};
+    if (to < this.#partition.to) return false;
     const last = this.#parts.all.at(-1);
     if (last === undefined || !this.#isGrowing || performance.now() - this.#steppedMs >= PACE_MS[use]) return false;
-    return ((to - from) * last.weight) / (last.next - last.first) < ENOUGH;
+    return ((gap === undefined ? 0 : to - from) * last.weight) / (last.next - last.first) < ENOUGH;
   }
 
   /** Does one step of that work. Returns false if the log cannot be read yet. */
-  async follow(signal: AbortSignal): Promise<boolean> {
+  async follow(signal: AbortSignal, use: keyof typeof PACE_MS = 'queried'): Promise<boolean> {
     this.#tools.decoder.expireSchemas();
-    const [gap, startMs] = [this.#gap(), performance.now()];
-    const hasAdded = gap !== undefined && (await this.#build(gap.from, gap.to, false, signal));
-    if (hasAdded) {
-      [this.#steppedMs, this.#addedMs] = [startMs, performance.now()];
+    const [gaps, startMs] = [this.#gaps(), performance.now()];
+    // The newest records come first. While they wait for more, or cannot be read yet, older ones are indexed.
+    const skipsNewest = gaps.length > 1 && this.#waits(gaps.at(-1), use);
+    let hasAdded = false;
+    for (const { from, to } of gaps.slice(-2, skipsNewest ? -1 : undefined).reverse()) {
+      hasAdded = await this.#build(Math.max(from, to - this.#backlogOffsets(to)), to, false, signal);
+      if (!hasAdded) continue;
+      if (to === this.#partition.to) this.#steppedMs = startMs;
+      this.#addedMs = performance.now();
       this.tidy();
+      break;
     }
     // Both in each step, so that neither a stream of records nor frequent compaction holds up the other.
     const old = this.#outdated();
@@ -164,7 +182,7 @@ export class PartitionIndex {
     for (const part of this.#parts.all) {
       state.sizeBytes += part.fileBytes;
       state.hasKeys ||= part.hasKeys;
-      state.records += part.rowCount;
+      if (!part.isOutline) state.records += part.rowCount;
       if (part.revision === revision) state.lag -= Math.max(0, Math.min(part.next, to) - Math.max(part.first, from));
     }
     return state;
@@ -175,30 +193,40 @@ export class PartitionIndex {
     if (this.#parts.drop((part) => part.path === path) > 0 && isDamaged) this.#tools.onDamage(path);
   }
 
-  /** Frees disk space. Returns whether there was a part. */
-  dropOldest(): boolean {
-    const [oldest] = this.#parts.all;
-    return this.#parts.drop((part) => part === oldest) > 0;
+  /** Replaces the oldest part by its outline. Returns the bytes that it had; 0 if there is none. */
+  evictOldest(): number {
+    const oldest = this.#parts.all.find(({ isOutline }) => !isOutline);
+    if (oldest !== undefined) this.#parts.evict(oldest);
+    return oldest?.fileBytes ?? 0;
+  }
+
+  dropAll(): void {
+    this.#parts.drop(() => true);
   }
 
   delete(): void {
     rmSync(this.#folder, { recursive: true, force: true });
   }
 
-  /** The oldest offsets that are in no part. */
-  #gap(): { readonly from: number; readonly to: number } | undefined {
-    const { all } = this.#parts;
-    let { from } = this.#partition;
-    let at = 0;
-    do {
-      from = this.#holes.get(from) ?? from;
-      for (; at < all.length && all[at]!.first <= from; at++) from = Math.max(from, all[at]!.next);
-    } while (this.#holes.has(from));
-    const to = Math.min(this.#partition.to, all[at]?.first ?? Number.POSITIVE_INFINITY);
-    return from < to ? { from, to } : undefined;
+  /** The offsets that are in no part, in ascending order. */
+  #gaps(): ScanRange[] {
+    const { partition, from, to } = this.#partition;
+    const covered = [...this.#parts.all.map(({ first, next }) => [first, next] as const), ...this.#holes];
+    const within = covered.flatMap(([first, next]) => (first < to ? { partition, from: first, to: next } : []));
+    return restOf([{ partition, from, to }], within);
+  }
+
+  /** Compaction and aborted transactions thin out the offsets, so the part behind them tells how many are needed. */
+  #backlogOffsets(to: number): number {
+    const { first = 0, next = 0, weight = 1 } = this.#parts.all.find((part) => part.first === to) ?? {};
+    return BACKLOG_PARTS * Math.max(this.#tools.partRows, Math.ceil((next - first) / Math.max(weight, 1 / 16)));
   }
 
   #outdated(): KnownPart | undefined {
-    return this.#parts.all.findLast((part) => this.#dueSince.has(part) && part.next <= this.#partition.to);
+    const { all } = this.#parts;
+    const outline = all.findLast(({ isOutline }) => isOutline);
+    const isWanted = (part: KnownPart): boolean =>
+      this.#dueSince.has(part) || (part === outline && part.dataBytes < this.refillBytes);
+    return all.findLast((part) => isWanted(part) && part.next <= this.#partition.to);
   }
 }

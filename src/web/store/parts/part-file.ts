@@ -48,6 +48,8 @@ export interface Description extends Origin {
   readonly undecoded: Readonly<Partial<Record<'key' | 'value', Undecoded>>>;
   readonly shape: Shape<Chunk>;
   readonly dataBytes: number;
+  /** The file has no data: see outline.ts. */
+  readonly isOutline?: true;
 }
 
 interface Head {

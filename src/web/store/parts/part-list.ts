@@ -4,7 +4,8 @@ import { PRIVATE_FOLDER } from '../../../base/index.ts';
 import { shapeAt } from '../columns/shape.ts';
 import { mergedRows, rowsOf } from './merge.ts';
 import { namesIn, newPart, type Part, partsIn } from './names.ts';
-import { DamagedStoreError, describePart, type Origin, PartFile } from './part-file.ts';
+import { writeOutline } from './outline.ts';
+import { DamagedStoreError, type Description, describePart, type Origin, PartFile } from './part-file.ts';
 import { type Rows, writePart } from './part-writer.ts';
 
 /** A part whose records name more schemas is not used, because each query would have to check all of them. */
@@ -23,6 +24,9 @@ export interface KnownPart extends Part, Pick<Origin, 'epoch' | 'revision' | 'an
   readonly rowCount: number;
   readonly fileBytes: number;
   readonly hasKeys: boolean;
+  readonly isOutline: boolean;
+  /** The size that it has, or had, as a whole part. */
+  readonly dataBytes: number;
   /** Its share of the limits of a part. */
   readonly weight: number;
 }
@@ -97,6 +101,20 @@ export class PartList {
     return true;
   }
 
+  /** Leaves only the outline of a part. */
+  evict(old: KnownPart): void {
+    let description: Description;
+    try {
+      description = describePart(old.path);
+    } finally {
+      // First, since the disk may be full.
+      this.drop((part) => part === old);
+    }
+    const outline = newPart(this.#folder, old.first, old.next);
+    writeOutline(outline.path, description);
+    this.all = [...this.all, this.#known(outline)].sort((a, b) => a.first - b.first);
+  }
+
   /** Returns the number of parts that it has deleted. */
   drop(isDropped: (part: KnownPart) => boolean): number {
     const dropped = new Set(this.all.filter(isDropped));
@@ -120,17 +138,28 @@ export class PartList {
   }
 
   #known(part: Part): KnownPart {
-    const { epoch, revision, analyzer, rowCount, bytes, shape } = describePart(part.path);
+    const { epoch, revision, analyzer, rowCount, bytes, shape, dataBytes, isOutline = false } = describePart(part.path);
     const weight = Math.max(Math.max(1, rowCount) / this.#rowsMax, bytes / BYTES_MAX);
     const hasKeys = shapeAt(shape, ['_key']) !== undefined;
-    return { ...part, epoch, revision, analyzer, rowCount, weight, hasKeys, fileBytes: statSync(part.path).size };
+    return {
+      ...part,
+      epoch,
+      revision,
+      analyzer,
+      rowCount,
+      weight,
+      hasKeys,
+      isOutline,
+      dataBytes,
+      fileBytes: statSync(part.path).size,
+    };
   }
 
   #runToMerge(isCurrent: (part: KnownPart) => boolean, growth: number): readonly KnownPart[] | undefined {
     let run: KnownPart[] = [];
     let weight = 0;
     for (const part of this.all) {
-      const isSmall = part.weight < FULL && isCurrent(part);
+      const isSmall = part.weight < FULL && !part.isOutline && isCurrent(part);
       if (!isSmall || part.first !== run.at(-1)?.next || weight + part.weight > 1 || run.length === MERGED_MAX) {
         // The run cannot grow any more.
         if (run.length > 1) return run;

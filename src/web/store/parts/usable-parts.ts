@@ -40,18 +40,19 @@ export interface PartTools {
   readonly onInvalid: (file: InvalidFile) => void;
 }
 
-/** The parts that hold what a scan of these ranges would find, in the order of the ranges. */
+/** The parts that hold what a scan of these ranges would find, in the order of the ranges. Or the outlines that describe it. */
 export async function usableParts(
   partitions: readonly StoredPartition[],
   ranges: readonly ScanRange[],
   { fingerprintOf, onInvalid }: PartTools,
+  wanted: 'parts' | 'outlines' = 'parts',
 ): Promise<UsablePart[]> {
   const byNumber = new Map(partitions.map((each) => [each.partition, each]));
   const found: UsablePart[] = [];
   const steps = new LongSteps();
   for (const range of ranges)
     for (const part of partsFor(byNumber.get(range.partition), range, onInvalid)) {
-      found.push(part);
+      if ((part.summary.isOutline === true) === (wanted === 'outlines')) found.push(part);
       if (steps.isOver) await steps.next();
     }
   const keys = new Set(found.flatMap(({ summary }) => summary.schemas.map(([key]) => key)));

@@ -1,0 +1,17 @@
+import { renameSync, writeFileSync } from 'node:fs';
+import { crc32c } from '@node-rs/crc32';
+import { type Description, HEAD_BYTES, MAGIC } from './part-file.ts';
+
+/**
+ * An outline is what remains of a part that has left the disk: its description, with the bounds of all columns. So a
+ * search for other times need not scan its records, and the indexer does not take them for new ones.
+ */
+export function writeOutline(path: string, description: Description): void {
+  const text = Buffer.from(JSON.stringify({ ...description, isOutline: true } satisfies Description));
+  const head = Buffer.alloc(HEAD_BYTES);
+  head.write(MAGIC);
+  head.writeUInt32LE(text.length, 4);
+  head.writeUInt32LE(crc32c(text), 8);
+  writeFileSync(`${path}.draft`, Buffer.concat([head, text]), { flag: 'wx', mode: 0o400 });
+  renameSync(`${path}.draft`, path);
+}
