@@ -9,7 +9,7 @@ const layers = [
   ['replication', 'schemas'],
   ['log', 'transport'],
   ['security', 'object-store'],
-  ['config'],
+  ['config', 'saved-queries'],
   ['api', 'codecs'],
   ['raft', 'protocol'],
   ['base'],
@@ -19,7 +19,7 @@ const layers = [
 const webLayers = [
   ['main'],
   ['host'],
-  ['postgres'],
+  ['postgres', 'queries'],
   ['console', 'iceberg', 'mcp', 'messages', 'sql', 'validation'],
   ['elastic'],
   ['keys', 'vectors'],
@@ -41,6 +41,7 @@ const sharedWithWeb = [
   'security',
   'object-store',
   'config',
+  'saved-queries',
   'protocol',
   'base',
 ];

@@ -37,13 +37,13 @@ as_root() {
 }
 
 debian() {
-  local packages=(kcat chromium fonts-dejavu-core librdkafka-dev prometheus gcc libc6-dev iproute2 iptables nftables util-linux e2fsprogs buildah curl postgresql-client spin gnupg) missing=() package
+  local packages=(kcat chromium fonts-dejavu-core librdkafka-dev prometheus prometheus-alertmanager gcc libc6-dev iproute2 iptables nftables util-linux e2fsprogs buildah curl postgresql-client spin gnupg) missing=() package
   for package in "${packages[@]}"; do
     dpkg-query -W -f '${Status}' "$package" 2>/dev/null | grep -q 'ok installed' || missing+=("$package")
   done
   [ ${#missing[@]} -eq 0 ] && return 0
   as_root apt-get -o DPkg::Lock::Timeout=300 update
-  # promtool is wanted from the prometheus package; the server in it must not start by itself.
+  # The checks start Prometheus and Alertmanager themselves; the packages must not.
   as_root env DEBIAN_FRONTEND=noninteractive RUNLEVEL=1 apt-get -o DPkg::Lock::Timeout=300 install -y \
     --no-install-recommends "${missing[@]}"
 }

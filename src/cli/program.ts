@@ -12,6 +12,7 @@ import { addGetCommand } from './commands/get.ts';
 import { addGroupCommands } from './commands/group/group.ts';
 import { addShareGroupCommands } from './commands/group/share-group.ts';
 import { addIcebergCommands } from './commands/iceberg.ts';
+import { addQueryCommands } from './commands/query/query.ts';
 import { addQuotaCommands } from './commands/quota.ts';
 import { addSchemaCommands } from './commands/schema/schema.ts';
 import { addSearchCommand } from './commands/search/search.ts';
@@ -54,6 +55,7 @@ const LIGHT = new Set([
   'get',
   'search',
   'sql',
+  'query',
   'schema',
   'iceberg',
   'apply',
@@ -135,15 +137,9 @@ export async function createProgram(args: readonly string[]): Promise<Command> {
   addSqlCommand(program, recordInput, recordOutput);
   addSchemaCommands(program, recordInput);
   addIcebergCommands(program);
+  addQueryCommands(program);
   addApplyCommand(program);
-  addConfigCommands(program);
-  addClientCommands(program);
-  addUserCommands(program, recordInput);
-  addSecureCommand(program);
-  addAclCommands(program);
-  addQuotaCommands(program);
-  addAuditCommand(program);
-  addDoctorCommand(program);
+  addOperatorCommands(program);
   if (!isLight) (await import('./commands/bench/bench.ts')).addBenchCommand(program);
   if (!isLight || args.includes('cluster')) (await import('./commands/cluster/cluster.ts')).addClusterCommands(program);
   const isAboutRecords = args.some((arg) => RECORDS.has(arg));
@@ -166,6 +162,17 @@ export async function createProgram(args: readonly string[]): Promise<Command> {
       program.setOptionValue('output', 'json');
     return nameCluster(program, command);
   });
+}
+
+function addOperatorCommands(program: Command): void {
+  addConfigCommands(program);
+  addClientCommands(program);
+  addUserCommands(program, terminal().recordInput);
+  addSecureCommand(program);
+  addAclCommands(program);
+  addQuotaCommands(program);
+  addAuditCommand(program);
+  addDoctorCommand(program);
 }
 
 /** Creates --output. Global options are parsed at any position, so it must also accept the formats of `sql`. */

@@ -164,3 +164,4 @@ export { gapStart, LONG_GAP_OFFSETS } from './reading/gap-start.ts';
 export type { ReadNetwork } from './reading/leaders.ts';
 export { type AbortedTransaction, TransactionBatches } from './reading/transaction-batches.ts';
 export { sendBatch } from './writing/batch-writer.ts';
+export { Transaction, type TransactionHandle } from './writing/transaction.ts';

@@ -29,6 +29,7 @@ export {
 export { type OffsetReset, parseOffsetReset } from './offset-reset.ts';
 export { type ParsedCommand, parseServerOptions, type ServerOptions } from './options.ts';
 export { readProperties } from './properties.ts';
+export { parseReceivers, type Receiver } from './receivers.ts';
 export { CLOSED, isClosedMark, isRestoring, RESTORER_ID } from './restoring.ts';
 export { STORE_SETTINGS } from './schema/security.ts';
 export { VECTOR_DIMENSIONS_MAX } from './schema/vectors.ts';

@@ -33,5 +33,7 @@ export const PrivateResource = {
   Restore: 1025,
   /** One resource; a key for each template, ingest pipeline and lifecycle policy. */
   ShipperSetup: 1030,
+  /** By name: the definition and the progress of a saved query. One more resource names the node that runs them. */
+  SavedQuery: 1031,
 } as const;
 export type PrivateResource = (typeof PrivateResource)[keyof typeof PrivateResource];

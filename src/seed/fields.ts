@@ -77,6 +77,13 @@ export class Fields {
     throw this.mistake(`${name} must be a whole number from ${min} to ${max}`, name);
   }
 
+  number(name: string): number | undefined {
+    const given = digitsOf(this.any(name)) ?? this.any(name);
+    const value = typeof given === 'string' && given.trim() !== '' ? Number(given) : given;
+    if (value === undefined || Number.isFinite(value)) return value as number | undefined;
+    throw this.mistake(`${name} must be a number`, name);
+  }
+
   flag(name: string): boolean {
     const isValid = (value: unknown): boolean => typeof value === 'boolean' || value === 'true' || value === 'false';
     return String(this.#checked(name, 'true or false', isValid)) === 'true';

@@ -1,5 +1,6 @@
 export { Fields, InputError } from './fields.ts';
 export { applyPlan, planSeed, type SeedTarget, type Step } from './plan.ts';
+export type { SeedQueries } from './plan-queries.ts';
 export type { SeedRegistry } from './plan-schemas.ts';
 export { recordJson } from './record-json.ts';
 export { encodeRecords } from './records.ts';

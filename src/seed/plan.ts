@@ -13,6 +13,7 @@ import {
   ResourceType,
 } from '../client/index.ts';
 import { AclPermission, type AclRule, aclKey, PatternType } from '../security/index.ts';
+import { planQueries, type SeedQueries } from './plan-queries.ts';
 import { planSchemas, type SeedRegistry } from './plan-schemas.ts';
 import { planSettings } from './plan-settings.ts';
 import { planRecords, planTopic, type TopicPlan } from './plan-topics.ts';
@@ -26,10 +27,11 @@ export interface SeedTarget {
   readonly client: KafkaClient;
   /** Asked only if the seed uses schemas. */
   readonly registry: SeedRegistry;
+  readonly queries: SeedQueries;
 }
 
 /** Compares a seed with the cluster, and lets the cluster validate the changes. Changes nothing. Throws InputError. */
-export async function planSeed(seed: Seed, { client, registry }: SeedTarget): Promise<Step[]> {
+export async function planSeed(seed: Seed, { client, registry, queries }: SeedTarget): Promise<Step[]> {
   const steps = await planClusterSettings(client, seed);
   const schemas = await planSchemas(seed.schemas, registry);
   const hasSchemas = schemas.every(({ run }) => run === undefined);
@@ -42,8 +44,9 @@ export async function planSeed(seed: Seed, { client, registry }: SeedTarget): Pr
   }
   steps.push(...schemas, ...[...topics.values()].flatMap((plan) => plan.steps), ...records);
   for (const group of seed.groups) steps.push(...(await at(group.place, () => planGroup(client, group, topics))));
-  // ACLs come last, because they may take permissions from the user who applies the seed.
-  return [...steps, ...(await planUsers(client, seed)), ...(await planAcls(client, seed))];
+  // ACLs come late, because they may take permissions from the user who applies the seed. The owners of queries need them.
+  steps.push(...(await planUsers(client, seed)), ...(await planAcls(client, seed)));
+  return [...steps, ...(await planQueries(seed.queries, queries))];
 }
 
 /** Stops at the first step that fails, with InputError. */

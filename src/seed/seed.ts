@@ -1,7 +1,14 @@
 import { readFileSync } from 'node:fs';
 import { extname, resolve } from 'node:path';
 import { AclOperation, AclResource, CLUSTER_RESOURCE } from '../api/index.ts';
-import { strictText } from '../base/index.ts';
+import { HttpError, strictText } from '../base/index.ts';
+import {
+  completeDefinition,
+  DEFINITION_FIELDS,
+  type Definition,
+  LIST_FIELDS,
+  TEXT_FIELDS,
+} from '../saved-queries/index.ts';
 import { ACL_PRESETS, AclPermission, type AclRule, PatternType, presetAcls, problemOf } from '../security/index.ts';
 import { Fields, InputError, type Locate } from './fields.ts';
 import { recordJson } from './record-json.ts';
@@ -48,6 +55,12 @@ export interface SeedGroup extends Placed {
   })[];
 }
 
+export interface SeedQuery extends Placed {
+  readonly name: string;
+  readonly owner: string | undefined;
+  readonly definition: Definition;
+}
+
 /** What a cluster is to have. */
 export interface Seed {
   readonly settings: readonly SeedSetting[];
@@ -56,9 +69,10 @@ export interface Seed {
   readonly users: readonly (Placed & { readonly name: string; readonly password: string })[];
   readonly acls: readonly (Placed & { readonly rule: AclRule })[];
   readonly groups: readonly SeedGroup[];
+  readonly queries: readonly SeedQuery[];
 }
 
-export const EMPTY_SEED: Seed = { settings: [], topics: [], schemas: [], users: [], acls: [], groups: [] };
+export const EMPTY_SEED: Seed = { settings: [], topics: [], schemas: [], users: [], acls: [], groups: [], queries: [] };
 
 const SCHEMA_TYPES = { avro: 'AVRO', protobuf: 'PROTOBUF', json: 'JSON' } as const;
 const TYPE_OF_EXTENSION: Readonly<Record<string, keyof typeof SCHEMA_TYPES>> = {
@@ -89,6 +103,7 @@ export function seedOf(content: unknown, locate: Locate, environment: Environmen
     users: distinct(users.map((user) => userOf(user, environment))),
     acls: acls.flatMap(aclsOf),
     groups: distinct(seed.objects('groups', ['name', 'configs', 'offsets']).map(groupOf)),
+    queries: distinct(seed.objects('queries', ['name', 'owner', ...DEFINITION_FIELDS]).map(queryOf)),
   };
 }
 
@@ -231,4 +246,22 @@ function groupOf(group: Fields): SeedGroup {
     offset: each.integer('offset', 0, Number.MAX_SAFE_INTEGER) ?? each.missing('offset'),
   }));
   return { place: group.place(), name: group.requiredText('name'), configs: group.settings('configs'), offsets };
+}
+
+function queryOf(query: Fields): SeedQuery {
+  const name = query.requiredText('name');
+  const given = Object.fromEntries([
+    ...TEXT_FIELDS.map((field) => [field, query.text(field)]),
+    ...LIST_FIELDS.map((field) => [
+      field,
+      typeof query.any(field) === 'string' ? [query.text(field)] : query.texts(field),
+    ]),
+    ...['above', 'below'].map((field) => [field, query.number(field)]),
+    ...['newRecords', 'silent'].map((field) => [field, query.flag(field)]),
+  ]);
+  try {
+    return { place: query.place(), name, owner: query.text('owner'), definition: completeDefinition(name, given) };
+  } catch (error) {
+    throw error instanceof HttpError ? query.mistake(error.message) : error;
+  }
 }

@@ -5,7 +5,7 @@ import { InputError } from './fields.ts';
 export interface Step {
   /** `none`: the cluster is as declared. `keep`: it differs or may differ, but a change would overwrite something. */
   readonly action: 'create' | 'change' | 'keep' | 'none';
-  readonly kind: 'setting' | 'schema' | 'topic' | 'records' | 'user' | 'group' | 'offset' | 'acl';
+  readonly kind: 'setting' | 'schema' | 'topic' | 'records' | 'user' | 'group' | 'offset' | 'acl' | 'query';
   readonly name: string;
   readonly detail: string;
   readonly place: string;

@@ -1,7 +1,9 @@
 import type { Command } from 'commander';
 import { counted } from '../../base/index.ts';
 import type { KafkaClient } from '../../client/index.ts';
-import type { SeedRegistry, SeedSchema, Step } from '../../seed/index.ts';
+import type { ListedQuery } from '../../saved-queries/index.ts';
+import type { SeedQueries, SeedRegistry, SeedSchema, Step } from '../../seed/index.ts';
+import { ConsoleApi, URL_OPTION } from '../connection/console-api.ts';
 import { Registry, type RegistryOptions, registryOption, subjectPath } from '../connection/registry.ts';
 import { withKafka } from '../connection/with-kafka.ts';
 import { CommandError } from '../failure.ts';
@@ -12,8 +14,8 @@ import { RegistrySchemas } from '../records/registry-schemas.ts';
 import type { ChangeOptions } from './changed-settings.ts';
 
 const HELP = `
-The file is YAML or JSON, with the fields settings, topics, schemas, users, acls and groups. Applying it again changes
-nothing. No resource is deleted, and records, committed offsets and passwords are never overwritten. Compaction or a
+The file is YAML or JSON, with the fields settings, topics, schemas, users, acls, groups and queries. Applying it
+again changes nothing. No resource is deleted, and records, committed offsets and passwords are never overwritten. Compaction or a
 shorter retention can delete records: the command says so first.
 
 Examples:
@@ -27,10 +29,13 @@ type ApplyOptions = RegistryOptions & ChangeOptions;
 export function addApplyCommand(program: Command): void {
   program
     .command('apply <file>')
-    .description('create what a seed file declares: topics, settings, schemas, records, offsets, users and ACLs')
+    .description(
+      'create what a seed file declares: topics, settings, schemas, records, offsets, users, ACLs and saved queries',
+    )
     .option('--dry-run', 'only show the plan')
     .option('-y, --yes', 'do not ask before a change that deletes records')
     .addOption(registryOption())
+    .option(...URL_OPTION)
     .addHelpText('after', HELP)
     .action((file: string, _: unknown, command: Command) => apply(file, command.optsWithGlobals()));
 }
@@ -41,7 +46,11 @@ async function apply(file: string, options: ApplyOptions): Promise<void> {
   try {
     const seed = await readSeedFile(file, terminal().environment);
     await withKafka(options, async (client) => {
-      const steps = await planSeed(seed, { client, registry: remoteRegistry(new Registry(options)) });
+      const steps = await planSeed(seed, {
+        client,
+        registry: remoteRegistry(new Registry(options)),
+        queries: remoteQueries(options),
+      });
       const plan = steps.map(({ action, kind, name, detail }) => ({ action, kind, name, detail }));
       if (options.output === 'table') printRecords('table', plan, ['action', 'kind', 'name', 'detail']);
       await announceImpact(client, steps, options);
@@ -77,4 +86,16 @@ function remoteRegistry(registry: Registry): SeedRegistry {
       (await registry.find(subjectPath(schema.subject), requestOf(schema))) !== undefined,
     register: (schema: SeedSchema) => registry.ask(`${subjectPath(schema.subject)}/versions`, requestOf(schema)),
   });
+}
+
+function remoteQueries(options: ApplyOptions): SeedQueries {
+  let api: ConsoleApi;
+  return {
+    async list() {
+      api = await ConsoleApi.find(options, 'a seed with queries');
+      return (await api.ask<{ queries: ListedQuery[] }>('queries')).queries;
+    },
+    save: ({ name, definition, owner }) =>
+      api.ask(`queries/${name}`, { method: 'PUT', json: { ...definition, owner } }),
+  };
 }

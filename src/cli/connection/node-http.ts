@@ -76,7 +76,7 @@ export async function consoleAddress(
 
 export interface NodeRequest {
   readonly json?: object;
-  readonly method?: 'DELETE';
+  readonly method?: 'PUT' | 'DELETE';
   readonly signal?: AbortSignal | undefined;
 }
 

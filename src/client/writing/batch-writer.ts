@@ -9,6 +9,8 @@ import { Producers, type Sequence } from './producers.ts';
 
 /** The last version that names topics instead of their ids. */
 const PRODUCE_VERSION_MAX = 12;
+/** From the next version on, a transaction follows the second protocol (KIP-890). */
+const TRANSACTIONAL_VERSION_MAX = 11;
 const ACKS_ALL = -1;
 const PRODUCE_TIMEOUT_MS = 30_000;
 
@@ -26,6 +28,8 @@ export interface SendOptions {
   readonly retryMs?: number;
   /** Receives the error of each attempt that is worth another one. */
   readonly onRetry?: (error: unknown) => void;
+  /** For a batch that has the producer of a transaction. */
+  readonly transactionalId?: string;
 }
 
 const writers = new WeakMap<KafkaClient, BatchWriter>();
@@ -59,7 +63,7 @@ class BatchWriter {
   send(to: TopicPartition, batch: Buffer, options: SendOptions): Promise<number> {
     const { acks = ACKS_ALL } = options;
     if (acks !== ACKS_ALL || batchHeader.producerId(batch, 0) >= 0)
-      return this.#retry(to, options, (leader) => produce(leader, to, batch, acks));
+      return this.#retry(to, options, (leader) => produce(leader, to, batch, acks, options.transactionalId));
     return this.#producers.use(partitionKey(to), (sequence) =>
       this.#retry(to, options, (leader) => produceNumbered(leader, to, batch, sequence)),
     );
@@ -118,10 +122,20 @@ async function produceNumbered(
   }
 }
 
-async function produce(leader: KafkaConnection, to: TopicPartition, records: Buffer, acks: number): Promise<number> {
+async function produce(
+  leader: KafkaConnection,
+  to: TopicPartition,
+  records: Buffer,
+  acks: number,
+  transactionalId: string | null = null,
+): Promise<number> {
   const topicData = [{ name: to.topic, partitionData: [{ index: to.partition, records }] }];
-  const request = { acks, timeoutMs: PRODUCE_TIMEOUT_MS, topicData };
-  const response = await leader.ask(produceApi, request, PRODUCE_VERSION_MAX);
+  const request = { transactionalId, acks, timeoutMs: PRODUCE_TIMEOUT_MS, topicData };
+  const response = await leader.ask(
+    produceApi,
+    request,
+    transactionalId === null ? PRODUCE_VERSION_MAX : TRANSACTIONAL_VERSION_MAX,
+  );
   if (acks === 0) return -1;
   const { errorCode, errorMessage, recordErrors, baseOffset } = response.responses[0]!.partitionResponses[0]!;
   if (errorCode === ErrorCode.NONE) return baseOffset;

@@ -1,6 +1,9 @@
+import { parseReceivers, RECEIVER_KINDS } from '../receivers.ts';
 import { consoleLoginSettings, consoleUrlSetting } from './console-login.ts';
 import { boolean, int, list, long, password, type Setting, string } from './setting.ts';
 import { embeddingSettings } from './vectors.ts';
+
+const RECEIVERS = `a list of NAME=KIND:URL with different names, where KIND is one of ${RECEIVER_KINDS.join(', ')}`;
 
 /** Settings of the web process: console, search, SQL, schema registry. */
 export const webSettings: readonly Setting[] = [
@@ -18,6 +21,13 @@ export const webSettings: readonly Setting[] = [
   consoleUrlSetting,
   ...consoleLoginSettings,
   ...embeddingSettings,
+  // Kafka's API cannot change it, so that no client can make the node call another address.
+  password(
+    'alert.receivers',
+    null,
+    'Where alerts may send notifications, as NAME=KIND:URL separated by commas. KIND is slack, alertmanager or webhook. A URL may contain user:password@ for HTTP Basic. Set it alike on all nodes.',
+    { placeholder: 'LIST', check: (value) => (parseReceivers(value) === undefined ? RECEIVERS : undefined) },
+  ),
   boolean(
     'default.searchable',
     false,

@@ -33,6 +33,7 @@ export function serveMetrics(
     coordinators,
     links,
     iceberg,
+    runner,
     broker,
   }: NodeParts,
 ): ReturnType<typeof metricsText> {
@@ -65,6 +66,7 @@ export function serveMetrics(
       ...(tiering?.families ?? []),
       ...links.families,
       ...icebergFamilies(iceberg, clock),
+      ...runner.families(),
       // The event loops of a node share its disk.
       ...(options.owner === undefined ? diskFamilies(logs) : []),
       ...damageFamilies(logs),
@@ -103,6 +105,7 @@ export async function serveWeb(
       broker,
       groups: coordinators.groups,
       iceberg: parts.iceberg,
+      runner: parts.runner,
       tiering,
       admin,
       logs,

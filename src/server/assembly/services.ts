@@ -4,6 +4,8 @@ import { IcebergTables } from '../node/iceberg-tables.ts';
 import { ServerLinks } from '../node/links.ts';
 import { watchWithoutStore } from '../node/missing-store.ts';
 import { type NodeRestores, openRestores } from '../node/restores.ts';
+import { QueryStore } from '../queries/query-store.ts';
+import { RunnerChoice } from '../queries/runner-choice.ts';
 import type { ClusterPart } from './cluster.ts';
 import type { NodeContext } from './context.ts';
 import type { StoragePart } from './storage.ts';
@@ -15,6 +17,7 @@ export interface ServicesPart {
   readonly recovery: NodeRestores | undefined;
   readonly links: ServerLinks;
   readonly iceberg: IcebergTables;
+  readonly runner: RunnerChoice;
 }
 
 /** Starts the services that use partitions: coordinators, uploads to the object store, and links. */
@@ -58,6 +61,8 @@ export async function startServices(
     clock,
     logger: loggerOf('web'),
   });
+  const store = new QueryStore({ metadata, controller: node.controller, clock });
+  const runner = new RunnerChoice({ nodeId, store, metadata, clock, logger: loggerOf('web') });
   const links = new ServerLinks({
     nodeId,
     metadata,
@@ -75,7 +80,7 @@ export async function startServices(
   });
   disposers.defer(() => links.close());
   await links.start();
-  return { nodeRequests, coordinators, recovery, links, iceberg };
+  return { nodeRequests, coordinators, recovery, links, iceberg, runner };
 }
 
 /** Starts the uploads of segments, metadata and offsets, if there is an object store. */

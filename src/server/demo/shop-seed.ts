@@ -18,20 +18,36 @@ const TOPICS = [
   },
 ];
 
+const QUERIES = [
+  {
+    name: 'daily_revenue',
+    description: 'Paid orders and their sum, for each day.',
+    sql: "select _timestamp::date as day, count(*) as orders, round(sum(total), 2) as revenue\nfrom orders where status = 'paid' group by day order by day",
+  },
+  {
+    name: 'errors',
+    description: 'A service logs many errors, as payments did during its outage.',
+    topics: 'logs',
+    search: 'level:error',
+    by: ['service'],
+    above: 10,
+  },
+];
+
 /** The consumer groups of `orders`. Each step takes up to `stepRecords` from each partition. */
 export const GROUPS = [
   { name: 'billing', firstOffset: 0, stepMs: 1_000, stepRecords: PAST_ORDERS },
   { name: 'reports', firstOffset: Math.round((0.9 * PAST_ORDERS) / PARTITIONS), stepMs: 3_000, stepRecords: 1 },
 ] as const;
 
-/** The topics, the schema and the groups of a shop that has opened at `openedMs`, with these records. */
+/** The topics, the schema, the groups and the saved queries of a shop that has opened at `openedMs`, with these records. */
 export function shopSeed(history: readonly ShopRecord[], openedMs: number): Seed {
   const groups = GROUPS.map(({ name, firstOffset: offset }) => ({
     name,
     offsets: Array.from({ length: PARTITIONS }, (_, partition) => ({ topic: 'orders', partition, offset })),
   }));
   const schemas = [{ subject: 'orders-value', schema: ORDER_SCHEMA }];
-  const seed = seedOf({ topics: TOPICS, schemas, groups }, () => 'the demo', {});
+  const seed = seedOf({ topics: TOPICS, schemas, groups, queries: QUERIES }, () => 'the demo', {});
   return {
     ...seed,
     topics: seed.topics.map((topic) => ({ ...topic, records: recordsOf(topic.name, history, openedMs) })),

@@ -16,6 +16,7 @@ import {
 } from '../../seed/index.ts';
 import type { NodeHooks } from '../assembly/context.ts';
 import type { Server } from '../server.ts';
+import { localQueries } from './local-queries.ts';
 import { localRegistry } from './local-registry.ts';
 
 /** How long a node waits for its peers to register, or for the first node to create the topics. */
@@ -82,7 +83,11 @@ async function apply(seed: Seed, { nodeId, peers }: ServerOptions, server: Serve
   }
   const client = nodeClient({ nodeId, requests: nodeRequests, clock: systemClock, metadata });
   try {
-    const steps = await planSeed(seed, { client, registry: localRegistry(client, server.config) });
+    const steps = await planSeed(seed, {
+      client,
+      registry: localRegistry(client, server.config),
+      queries: localQueries(server),
+    });
     await applyPlan(steps);
     for (const { action, kind, name, detail } of steps)
       if (action !== 'none') logger.info({}, `seed: ${action} ${kind} ${name}${detail && `: ${detail}`}`);

@@ -14,6 +14,7 @@ import {
   transactionState,
 } from '../../client/index.ts';
 import { applyPlan, planSeed, type Seed } from '../../seed/index.ts';
+import { localQueries } from '../seeding/local-queries.ts';
 import { localRegistry } from '../seeding/local-registry.ts';
 import type { ClientGate } from './clients/client-gate.ts';
 import type { Participant } from './clients/members.ts';
@@ -39,7 +40,9 @@ export interface TestState {
 
 /** Resolves when all nodes know the result. Throws InputError. */
 export async function applySeed(nodes: TestNodes, client: KafkaClient, seed: Seed): Promise<void> {
-  await applyPlan(await planSeed(seed, { client, registry: localRegistry(client, nodes.server.config) }));
+  const { server } = nodes;
+  const target = { client, registry: localRegistry(client, server.config), queries: localQueries(server) };
+  await applyPlan(await planSeed(seed, target));
   await catchUp(nodes);
 }
 
@@ -64,6 +67,8 @@ export async function reset({ nodes, gate, epochs, clock }: TestState, seeds: re
     await waitUntil('requests', () => gate.inProgress[0]).catch(() => {
       warnings.push(...gate.inProgress.map((request) => `a request ${request} has not ended before the reset`));
     });
+    const { answers } = nodes.server;
+    for (const { name } of await answers.savedQueries({ name: null })) await answers.deleteQuery({ name });
     await endTransactions(nodes, client);
     for (const { group } of (await allGroups(client)).groups) await deleteGroup(client, group);
     const deleted = logEndsOf(nodes);

@@ -7,6 +7,7 @@ import type { LogManager } from '../../log/index.ts';
 import { LINK_SOURCE, type MetadataView, reservedNames } from '../../metadata/index.ts';
 import type { ClusterHistory } from '../history/cluster-history.ts';
 import type { IcebergTables } from '../node/iceberg-tables.ts';
+import type { QueryAnswers } from '../queries/query-answers.ts';
 import type { ClusterQuestions } from './cluster-questions.ts';
 import { ownSearchable } from './own-searchable.ts';
 import type { WebAnswers } from './process.ts';
@@ -54,7 +55,7 @@ export function webAnswers({
   audit,
   iceberg,
   history,
-}: WebSources): Omit<WebAnswers, keyof SessionAnswers | keyof SetupAnswers> {
+}: WebSources): Omit<WebAnswers, keyof QueryAnswers | keyof SessionAnswers | keyof SetupAnswers> {
   const icebergReports = async () => (await nodes.all('icebergReports', null)).flatMap(({ answer }) => answer);
   return {
     health: () => ({ notReady: notReady() ?? null }),

@@ -9,6 +9,7 @@ import { clientsPage } from '../metrics/client-pages.ts';
 import type { FlushRequest } from '../node/iceberg-flush.ts';
 import type { IcebergTables } from '../node/iceberg-tables.ts';
 import type { Tiering } from '../node/tiering.ts';
+import type { RunnerChoice } from '../queries/runner-choice.ts';
 import type { SearchableTopics } from './searchable-topics.ts';
 import { vectorChunk, vectorFiles } from './vector-files.ts';
 
@@ -24,6 +25,7 @@ export interface QuestionSources {
   readonly searchable: Pick<SearchableTopics, 'list' | 'led' | 'vectorTopics' | 'vectorTroubles'>;
   readonly tiering: Pick<Tiering, 'copyStates'> | undefined;
   readonly iceberg: Pick<IcebergTables, 'reports' | 'flush'>;
+  readonly runner: Pick<RunnerChoice, 'isRunning' | 'reports'>;
   readonly logs: Pick<LogManager, 'logs'>;
   /** Null if the logs are in memory. */
   readonly dataDir: string | null;
@@ -56,6 +58,8 @@ function nodeAnswers(sources: QuestionSources) {
     vectorTroubles: (_: null) => searchable.vectorTroubles,
     icebergReports: (_: null) => [...iceberg.reports.values()],
     icebergFlush: (request: FlushRequest) => iceberg.flush(request),
+    runsSchedules: (_: null) => sources.runner.isRunning,
+    runReports: (_: null) => sources.runner.reports,
     localReplicas: (topicId: string) =>
       [...logs.logs.values()].flatMap(({ id, failure, flushedOffset }) =>
         id.topicId === topicId && failure === undefined && dataDir !== null

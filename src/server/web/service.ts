@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import type { Logger } from '../../base/index.ts';
+import { formatAddress, type Logger } from '../../base/index.ts';
 import type { Broker } from '../../broker/index.ts';
 import { type ServerConfig, type ServerOptions, withListenerSettings } from '../../config/index.ts';
 import { type GroupCoordinator, isDeletedGroup, measureLags } from '../../coordinator/index.ts';
@@ -11,6 +11,8 @@ import { ClusterHistory } from '../history/cluster-history.ts';
 import { LagRecorder } from '../history/lag-recorder.ts';
 import { HistoryRecorder } from '../history/node-history.ts';
 import type { WebPlan } from '../ports/port-plan.ts';
+import { queryAnswers } from '../queries/query-answers.ts';
+import type { RunnerChoice } from '../queries/runner-choice.ts';
 import { type WebSources, webAnswers } from './answers.ts';
 import { ClusterQuestions, type QuestionSources } from './cluster-questions.ts';
 import { WebEndpoint } from './endpoint.ts';
@@ -28,7 +30,8 @@ interface Parts
   readonly plan: WebPlan | undefined;
   readonly config: ServerConfig;
   readonly metadata: Metadata;
-  readonly controller: Pick<Controller, 'alterConfigs'>;
+  readonly controller: Pick<Controller, 'alterConfigs' | 'catchUp'>;
+  readonly runner: RunnerChoice;
   readonly partitions: ReplicaManager;
   readonly broker: Broker;
   readonly groups: GroupCoordinator;
@@ -67,10 +70,11 @@ export async function openWebService(parts: Parts, listens: boolean): Promise<We
   let lags: LagRecorder | undefined;
   const lagSamples = (group: string) => lags?.read(group) ?? [];
   const nodes = new ClusterQuestions(nodeId, { ...parts, dataDir, searchable, lagSamples }, metadata, transport);
+  const queries = openQueries(parts, nodes, () => port!);
   const answers: WebAnswers = {
     ...webAnswers({ ...parts, nodes, searchable, history: () => history }),
     ...setupAnswers(parts),
-    ...sessionAnswers(parts, () => parts.address().login!.listener),
+    ...queries.answers,
   };
   const endpoint: WebEndpoint = new WebEndpoint(
     () => ({
@@ -87,11 +91,12 @@ export async function openWebService(parts: Parts, listens: boolean): Promise<We
     (user) => (user === undefined ? answers : answerUser(answers, broker, user, (id) => metadata.topicById(id)?.name)),
     logger,
   );
-  const port = listens ? await endpoint.start(options, parts.plan, config) : undefined;
+  const port: number | undefined = listens ? await endpoint.start(options, parts.plan, config) : undefined;
   // A further event loop has no port, but tells the first one what to index.
   const isAsked = port !== undefined || options.owner !== undefined;
   const forgetSearchable = isAsked ? searchable.onNeeded(() => endpoint.wake()) : () => {};
   const forgetTables = parts.iceberg.watch(port === undefined ? undefined : () => endpoint.wake());
+  if (port !== undefined) queries.watch(() => endpoint.wake());
   parts.iceberg.askWriter = async (request) =>
     (await nodes.all('icebergFlush', request)).flatMap(({ answer }) => answer ?? []).at(0);
   broker.deleteTopicsThrough((...deletion) => parts.iceberg.aroundDeletion(...deletion));
@@ -109,7 +114,7 @@ export async function openWebService(parts: Parts, listens: boolean): Promise<We
     lags?.stop();
     forgetSearchable();
     forgetTables();
-    await Promise.all([endpoint.close(), deletion?.close()]);
+    await Promise.all([endpoint.close(), queries.close(), deletion?.close()]);
   };
   const { postgresPort } = endpoint;
   if (port === undefined) return { port, postgresPort, isEncrypted: false, answers, close };
@@ -135,4 +140,15 @@ export async function openWebService(parts: Parts, listens: boolean): Promise<We
       return close();
     },
   };
+}
+
+function openQueries(parts: Parts, nodes: ClusterQuestions, port: () => number): ReturnType<typeof queryAnswers> {
+  const { options, config, address, advertisedHost } = parts;
+  const consoleUrl = (): string =>
+    config.string('console.url').replace(/\/$/, '') ||
+    `${address().login?.isEncrypted ? 'https' : 'http'}://${formatAddress(advertisedHost, port())}`;
+  return queryAnswers(
+    { ...parts, nodeId: options.nodeId, nodes, consoleUrl, listener: () => address().login?.listener },
+    sessionAnswers(parts, () => address().login!.listener),
+  );
 }

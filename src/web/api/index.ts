@@ -16,7 +16,7 @@ export {
   tableLagMs,
 } from './iceberg.ts';
 export { Instances } from './instances.ts';
-export type { MakeWebModule, RouteAccess, WebModule } from './module.ts';
+export type { ActAs, MakeWebModule, RouteAccess, WebModule } from './module.ts';
 export { configureRoutes } from './module.ts';
 export { nodeNetwork } from './node-network.ts';
 export type {
@@ -32,6 +32,7 @@ export type { PortLogins, PortUser, Proof } from './port-logins.ts';
 export { type RedriveQuery, redriveOptionsOf, redriveQuerySchema } from './redrive-query.ts';
 export { refusal } from './refusal.ts';
 export { requestUtf8 } from './request-text.ts';
+export type { SavedQueryQuestions, ScheduleEntry } from './saved-queries.ts';
 export { hasIndexes, indexFolder, type SearchablePartition } from './searchable.ts';
 export type {
   AskedResource,

@@ -1,5 +1,6 @@
 import type { FastifyContextConfig, FastifyInstance } from 'fastify';
 import type { WebHost, WebServices } from './services.ts';
+import type { BrowserSession } from './session-questions.ts';
 
 /**
  * Who may use a route.
@@ -63,8 +64,15 @@ export interface WebModule {
   close?(): void | Promise<void>;
 }
 
+/** The services of a schedule's owner, until `release` is called. `end` is called if the session ends before. */
+export type ActAs = (
+  session: BrowserSession | null,
+  host: string,
+  end: () => void,
+) => Promise<{ readonly services: WebServices; release(): void }>;
+
 /** Creates a module, once for all users. Must be quick: libraries and workers are loaded at their first use. */
-export type MakeWebModule = (host: WebHost) => WebModule;
+export type MakeWebModule = (host: WebHost, actAs: ActAs) => WebModule;
 
 /** Adds `config` to all routes that `scope` gets from now on. */
 export function configureRoutes(scope: FastifyInstance, config: FastifyContextConfig): void {

@@ -8,6 +8,7 @@ import type { MissingHistory, NodeHistory } from './history.ts';
 import type { IcebergQuestions } from './iceberg.ts';
 import type { Instances } from './instances.ts';
 import type { NodeFacts } from './parent-messages.ts';
+import type { SavedQueryQuestions } from './saved-queries.ts';
 import type { SearchablePartition } from './searchable.ts';
 import type { RemoteUser, SessionQuestions } from './session-questions.ts';
 import type { SetupQuestions } from './setups.ts';
@@ -31,7 +32,12 @@ export interface LocalNode {
 export type AskedResource = readonly [kind: 'Cluster' | 'Topic' | 'Group' | 'TransactionalId', name: string | null];
 
 /** Requests to the server process, each with its parameter and response, which are sent as JSON. */
-export interface NodeQuestions extends SessionQuestions, SetupQuestions, IcebergQuestions, VectorQuestions {
+export interface NodeQuestions
+  extends SavedQueryQuestions,
+    SessionQuestions,
+    SetupQuestions,
+    IcebergQuestions,
+    VectorQuestions {
   /** `notReady` is null if the node serves Kafka clients, and otherwise the reason as a sentence. */
   readonly health: { readonly parameter: null; readonly answer: { readonly notReady: string | null } };
   /** Members and impaired partitions. Waits up to 2 s for nodes that do not respond. */

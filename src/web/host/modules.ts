@@ -13,6 +13,7 @@ import { icebergModule } from '../iceberg/index.ts';
 import { otlpModule } from '../ingest/index.ts';
 import { mcpModule } from '../mcp/index.ts';
 import { messagesModule } from '../messages/index.ts';
+import { queriesModule } from '../queries/index.ts';
 import { registryModule } from '../registry/index.ts';
 import { sqlModule } from '../sql/index.ts';
 
@@ -28,6 +29,7 @@ export const modules: readonly MakeWebModule[] = [
   messagesModule,
   otlpModule,
   overviewModule,
+  queriesModule,
   registryModule,
   searchModule,
   sqlModule,

@@ -5,6 +5,7 @@ import { KafkaError } from '../../client/index.ts';
 import { memoryPlan } from '../../config/index.ts';
 import { knownHostNames, OIDC_CALLBACK_PATH } from '../../security/index.ts';
 import {
+  type ActAs,
   type MakeWebModule,
   type PortLogins,
   type RouteAccess,
@@ -110,7 +111,7 @@ export class WebServer {
     nodeRoutes(app, description, new Assets());
     addAccessRoute(app, refusalOfChange);
     await users.routes(app);
-    const modules = makers.map((make) => make(host));
+    const modules = makers.map((make) => make(host, users.actAs));
     // Each in a context of its own, so that its hooks and parsers don't affect others.
     for (const module of modules) await app.register(async (scope) => module.routes(scope));
     await app.ready();
@@ -150,7 +151,10 @@ export class WebServer {
 }
 
 /** Gives every request the services of its user. */
-function identifyUsers(app: FastifyInstance, anonymous: WebServices): WebModule & { readonly ports?: PortLogins } {
+function identifyUsers(
+  app: FastifyInstance,
+  anonymous: WebServices,
+): WebModule & { readonly ports?: PortLogins; readonly actAs: ActAs } {
   const { host, own } = anonymous;
   const { login } = host.facts;
   app.decorateRequest('services');
@@ -158,7 +162,8 @@ function identifyUsers(app: FastifyInstance, anonymous: WebServices): WebModule 
     app.addHook('onRequest', async (request) => {
       request.services = anonymous;
     });
-    return { routes: addOpenSessionRoute, isBusy: () => own.isBusy, close: () => own.close() };
+    const actAs: ActAs = async () => ({ services: anonymous, release() {} });
+    return { actAs, routes: addOpenSessionRoute, isBusy: () => own.isBusy, close: () => own.close() };
   }
   const logins = requireLogins(app, host, login);
   const renewal = login.isEncrypted

@@ -10,7 +10,7 @@ export { dailyName, dailyNames, existingNames } from './engine/daily-names.ts';
 export { incomplete, type Search, SearchEngine } from './engine/engine.ts';
 export { type Mapping, mappingOf, typesIn } from './engine/mapping.ts';
 export { matchesPattern } from './engine/name-pattern.ts';
-export { readPointInTime } from './engine/paging-ids.ts';
+export { idOfState, readPointInTime } from './engine/paging-ids.ts';
 export { openPointInTime } from './engine/point-in-time.ts';
 export type { Failure, RunningSearch } from './engine/running-search.ts';
 export { Scroll } from './engine/scroll.ts';

@@ -53,6 +53,7 @@ export class EngineProcess {
       ...schemaMethods(services.schemas),
       ...storeAnswers(services, () => this.#querySignal),
       source: (topic) => scanSource(services, topic),
+      views: () => services.host.ownNode.ask('savedViews', { user: services.user }),
       timeFields: (topic) => topicTimeFields(services.host, topic),
     };
     this.#channel = new Channel((message) => this.#send(message), methods);

@@ -72,6 +72,7 @@ async function open({ address, limits, folder: own, linkFolder }: EngineStart): 
     send,
     findSource,
     findMarks: (question) => channel.call('marks', question),
+    views: () => channel.call('views', null),
     catalog: new Catalog(kafka, findSource, decoder, schemas, (topic) => channel.call('timeFields', topic)),
   };
 }

@@ -7,8 +7,10 @@ import { assertInstalled } from './installed.ts';
 import type { EngineQuery } from './messages.ts';
 import { SqlError } from './sql-error.ts';
 
-/** An idle process exits after this time. */
-const IDLE_MS = 60_000;
+/** An idle process exits after this time, which an alert of one minute does not reach. */
+const IDLE_MS = 70_000;
+/** The name under which schedules wait for an engine. */
+const SCHEDULES = '\0schedules';
 
 /** Pool of engine processes: one for each running query, up to a limit shared by all users. */
 export class Engines {
@@ -36,7 +38,8 @@ export class Engines {
     const signal = AbortSignal.any([client, late.signal]);
     try {
       for (let isFirst = true; ; isFirst = false) {
-        const turn = await this.#turns.take(services.user?.name ?? '', isFirst, signal);
+        const user = query.saved?.isScheduled ? SCHEDULES : (services.user?.name ?? '');
+        const turn = await this.#turns.take(user, isFirst, signal);
         if (yield* this.#runIn(turn, services, query, signal)) return;
       }
     } finally {

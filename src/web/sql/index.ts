@@ -1,3 +1,4 @@
+export { errorBody } from './answers.ts';
 export { timeoutMsMax } from './engines.ts';
 export { type QueryEvent, runQuery } from './hints.ts';
 export type { EngineQuery, PostgresRequest, PostgresSession, Snapshot, SqlColumn } from './messages.ts';
@@ -7,4 +8,5 @@ export { POSTGRES_VERSION } from './postgres/server-version.ts';
 export { type Token, tokensOf } from './postgres/tokens.ts';
 export { typeFor } from './postgres/types.ts';
 export { counted, Fields, int16, int32, isBinaryAt, message, protocolError, sized } from './postgres/wire.ts';
+export { CLUSTER_TABLES, type SavedRows, savedRows } from './saved-rows.ts';
 export { SqlError, stateError } from './sql-error.ts';

@@ -31,6 +31,20 @@ export interface EngineQuery {
   readonly timeZone?: string | undefined;
   /** For a client of PostgreSQL. It replaces `parameters`. */
   readonly postgres?: PostgresRequest;
+  readonly saved?: SavedRun;
+}
+
+/** How a saved query runs. `window` and `ranges` limit all its topics, except in tables of current records. */
+export interface SavedRun {
+  /** The query must not use the view of this name. */
+  readonly name: string;
+  /** `toMs` is exclusive. */
+  readonly window?: { readonly fromMs: number; readonly toMs: number } | undefined;
+  readonly ranges?: ReadonlyMap<string, readonly ScanRange[]> | undefined;
+  /** All schedules together count as one user of the engines. */
+  readonly isScheduled?: boolean | undefined;
+  /** Only its columns and topics are wanted. */
+  readonly isDescription: boolean;
 }
 
 /** The contents of the messages Parse and Bind. */
@@ -122,6 +136,7 @@ export interface EngineQuestions extends SchemaMethods, StoreQuestions {
   /** Looks up the current location of a topic's records. */
   readonly source: (topic: string) => Promise<ScanSource>;
   readonly timeFields: (topic: string) => Promise<TimeFields>;
+  readonly views: (_: null) => Promise<readonly (readonly [name: string, sql: string])[]>;
 }
 
 export interface MarksQuestion {
@@ -166,7 +181,7 @@ export type FromEngine =
   /** The process is about to load PostgreSQL's catalogue, and needs more memory. */
   | { readonly kind: 'catalogue' }
   /** The number of offsets that each attempt may read, by topic. Sent before it begins. */
-  | { readonly kind: 'topics'; readonly offsets: ReadonlyMap<string, number> }
+  | { readonly kind: 'topics'; readonly offsets: ReadonlyMap<string, number>; readonly readsCluster: boolean }
   /** Sent before the columns and rows; in the format `postgres`, after them. */
   | { readonly kind: 'warnings'; readonly warnings: readonly string[] }
   | { readonly kind: 'rows'; readonly bytes: Uint8Array; readonly rowCount: number }

@@ -137,10 +137,13 @@ function addTableRoutes(app: FastifyInstance, queries: QueryRoutes): void {
     const { topics } = await request.services.kafka.metadata(null);
     const names = topics.filter(({ isInternal }) => !isInternal).map(({ name }) => name ?? '');
     const unreadable = new Set(readable ? await unreadableTopics(request.services, names) : []);
+    const { host, user } = request.services;
+    const views = (await host.ownNode.ask('savedViews', { user })).filter(([name]) => !names.includes(name));
     const all = [
       ...tableEntries(names.sort())
         .filter(({ topic }) => !unreadable.has(topic))
         .map((each) => ({ ...each, table_type: 'TOPIC' })),
+      ...views.map(([name]) => ({ name: tableEntries([name])[0]!.name, topic: null, table_type: 'VIEW' })),
       ...METADATA_TABLES.map((name) => ({ name: `chronik.${name}`, topic: null, table_type: 'METADATA' })),
     ];
     const wanted = filter.toLowerCase();

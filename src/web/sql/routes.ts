@@ -120,7 +120,7 @@ export const tables = {
           properties: {
             name: { type: 'string', description: 'As a query needs it' },
             topic: { type: ['string', 'null'] },
-            table_type: { type: 'string', enum: ['TOPIC', 'METADATA'] },
+            table_type: { type: 'string', enum: ['TOPIC', 'VIEW', 'METADATA'] },
           },
         }),
       },

@@ -13,6 +13,7 @@ const server = await WebServer.create(services, modules);
  * added here, make sure that it changes nothing.
  */
 const HARMLESS = [
+  /^\/_api\/(queries\/:name\/run|alert-preview|search\/(follow|around))$/,
   // Searches, and two routes that are refused.
   /^\/_vector\//,
   /^\/(:topic\/)?_(search|msearch|count|field_caps|refresh|pit)$/,

@@ -46,6 +46,7 @@ export const benchmarks = suite('benchmarks', 'limits of size, and whether the b
       'node bench/keys.ts 20000',
       'node bench/postgres.ts --records 20000',
       'node bench/vectors.ts 5000',
+      'node bench/alerts.ts --alerts 8 --seconds 8',
       'node bench/schemas.ts 0.2',
       'node bench/indexing.ts 1',
       'node bench/ingest.ts --records 20000',

@@ -34,6 +34,12 @@ export const web = suite('web', 'the console, SQL and Iceberg', [
     commands: ['node compat/run.ts web/diagnosis'],
   },
   {
+    name: 'alerts',
+    shows: 'schedules and alerts on three nodes with Alertmanager, through an upgrade and kills',
+    needs: CLIENTS,
+    commands: ['node compat/run.ts web/alerts'],
+  },
+  {
     name: 'keycloak',
     shows: 'single sign-on',
     needs: ['keycloak'],

@@ -13,6 +13,7 @@ import { UsageError } from '../../failure.ts';
 import { note, printJson, printRecords, printTable } from '../../output/output.ts';
 import { listPoints, prunePoints } from './backup-points.ts';
 import { alone, atPoint, clientsOf, conclude, type StoreOptions, withBackup } from './backup-session.ts';
+import { backUpQueries, readQueries } from './saved-queries.ts';
 import { withProgress } from './transfer-line.ts';
 
 const PARALLEL = 4;
@@ -61,7 +62,7 @@ export function addBackupCommands(program: Command): void {
     .argument('[topic...]', 'topics to copy')
     .description('copy topics to a folder or bucket: records, offsets, transactions, settings')
     .option('--to <folder>', 'location of the backup, new or existing')
-    .option('--all', 'all topics but internal ones, with the offsets of all their groups')
+    .option('--all', 'all topics but internal ones, with the offsets of all their groups, and the saved queries')
     .option('-g, --groups <list>', 'the committed offsets of just these groups, separated by commas', names)
     .option('--no-groups', 'without the offsets of groups, also with --all')
     .option(...ACCEPT_GAPS)
@@ -156,8 +157,9 @@ async function backUpTopics(topics: readonly string[], options: BackupOptions): 
   if (all === topics.length > 0) throw new UsageError('name topics, or copy all with --all');
   const transfer = new Transfer();
   const result = await withBackup(to, options, 'write', (store, signal) =>
-    alone(store, signal, (locked) =>
-      withProgress('copied', transfer, () =>
+    alone(store, signal, async (locked) => {
+      const queries = all ? await readQueries(options) : undefined;
+      const backup = await withProgress('copied', transfer, () =>
         backUp(clientsOf(options), locked, {
           topics: all ? null : topics,
           groups: groups === false ? [] : groups,
@@ -170,8 +172,10 @@ async function backUpTopics(topics: readonly string[], options: BackupOptions): 
           signal,
           transfer,
         }),
-      ),
-    ),
+      );
+      if (queries !== undefined) await backUpQueries(locked, queries);
+      return backup;
+    }),
   );
   if (options.output === 'json') printJson(result);
   else printBackup(result);

@@ -1,11 +1,13 @@
 import { type Command, Option } from 'commander';
 import { type Restore, restore, Transfer } from '../../../backup/index.ts';
 import { bytesText, systemClock } from '../../../base/index.ts';
+import { type Finding, verdictOf } from '../../../recovery-points/index.ts';
 import { nameValue, wholeNumber } from '../../arguments.ts';
 import { UsageError } from '../../failure.ts';
 import { note, printJson, printTable } from '../../output/output.ts';
 import { missingNote, source } from './backup.ts';
 import { atPoint, clientsOf, conclude, type StoreOptions, withBackup } from './backup-session.ts';
+import { restoreQueries } from './saved-queries.ts';
 import { transactionNotes } from './transaction-notes.ts';
 import { withProgress } from './transfer-line.ts';
 
@@ -63,8 +65,9 @@ async function restoreTopics(topics: readonly string[], options: RestoreOptions)
   if (as !== undefined && topics.length !== 1) throw new UsageError('--as is for one topic: name it');
   if (generation !== undefined && topics.length !== 1) throw new UsageError('--generation is for one topic: name it');
   const transfer = new Transfer();
-  const result = await withBackup(options.from, options, 'read', (store, signal) =>
-    withProgress('restored', transfer, () =>
+  const ofQueries: Finding[] = [];
+  const result = await withBackup(options.from, options, 'read', async (store, signal) => {
+    const restored = await withProgress('restored', transfer, () =>
       restore(clientsOf(options), store, {
         topics: topics.length === 0 ? null : topics,
         ...atPoint(store, options.point),
@@ -80,12 +83,16 @@ async function restoreTopics(topics: readonly string[], options: RestoreOptions)
         transfer,
         onNote: note,
       }),
-    ),
-  );
+    );
+    // The saved queries are those of the newest point.
+    if (topics.length === 0 && options.point === undefined && verdictOf(restored.findings) === 'complete')
+      ofQueries.push(...(await restoreQueries(store, options)));
+    return restored;
+  });
   if (options.output === 'json') printJson(result);
   else printRestore(result);
   for (const text of [...notesOf(result), ...transactionNotes(result.transactions)]) note(text);
-  conclude(result.findings);
+  conclude([...result.findings, ...ofQueries]);
 }
 
 function notesOf({ topics, groups }: Restore): string[] {

@@ -1,3 +1,4 @@
+import { namePattern } from '../../../base/index.ts';
 import { Decimal, toJson } from '../../../decoding/index.ts';
 import { note, printTexts } from '../../output/output.ts';
 import type { Hit } from './search-client.ts';
@@ -34,6 +35,17 @@ export function printHits(hits: readonly Hit[], chosen: readonly string[] | unde
   const others = chosen === undefined ? inValues.slice(VALUE_COLUMNS).map(shortName) : [];
   if (others.length > 0)
     note(`--fields can also show ${others.slice(0, NAMED_MAX).join(', ')}${others.length > NAMED_MAX ? ', …' : ''}`);
+}
+
+/** A hit as one line, for output whose widths are unknown: its time and place, and the chosen fields or all of its value. */
+export function hitLine(hit: Hit, chosen: readonly string[] | undefined): string {
+  const row = new Map([...rowOfSource(hit)].map(([name, value]) => [shortName(name), textOf(value)]));
+  const tests = chosen?.map((name) => namePattern(shortName(name), true));
+  const [time, topic, partition, offset] = row.values();
+  const fields = [...row].slice(4);
+  const shown = tests?.flatMap((matches) => fields.filter(([name]) => matches(name))) ?? fields;
+  const texts = shown.map(([name, text]) => (name === 'value' ? text : `${name}=${text}`));
+  return [time, `${topic} ${partition}:${offset}`, ...texts].join('  ');
 }
 
 function rowOfFields({ fields = {} }: Hit): Row {

@@ -15,6 +15,9 @@ export interface SearchOptions extends GlobalOptions {
   readonly all?: boolean;
   readonly count?: boolean;
   readonly current?: boolean;
+  readonly follow?: boolean;
+  readonly around?: { readonly partition: number; readonly offset: number };
+  readonly same?: readonly string[];
   readonly timeout: number;
   readonly allowPartial?: boolean;
   readonly url?: string;

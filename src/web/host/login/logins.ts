@@ -1,6 +1,7 @@
 import type { FastifyInstance } from 'fastify';
+import { HttpError } from '../../../base/index.ts';
 import { oidcSettings } from '../../../security/index.ts';
-import type { PortLogins, WebHost, WebLogin, WebModule } from '../../api/index.ts';
+import type { ActAs, PortLogins, WebHost, WebLogin, WebModule } from '../../api/index.ts';
 import { Audit } from './audit.ts';
 import { authenticate, type LoginParts } from './authentication.ts';
 import { BrowserSessions } from './browser-sessions.ts';
@@ -17,7 +18,7 @@ export function requireLogins(
   app: FastifyInstance,
   host: WebHost,
   login: WebLogin,
-): Required<WebModule> & { readonly ports: PortLogins } {
+): Required<WebModule> & { readonly ports: PortLogins; readonly actAs: ActAs } {
   const cluster = new ClusterLogin(host.facts, login, host.config);
   const browsers = new BrowserSessions(host);
   const sessions = new Sessions(host, cluster, browsers);
@@ -34,6 +35,11 @@ export function requireLogins(
   const ports = new ConnectionLogins(host, login, parts);
   return {
     ports,
+    async actAs(session, address, end) {
+      const visit = (await sessions.find(session!, address))?.at(address);
+      if (visit === undefined) throw new HttpError(503, 'the session of the owner has just ended');
+      return { services: visit.services, release: visit.hold(end) };
+    },
     routes(scope) {
       addSessionRoutes(scope, parts, cluster.hasPasswords, provider);
       addRevocationRoute(scope, browsers);

@@ -91,6 +91,21 @@ export const queryTools = [
       return { answer, gaps: [answer.truncated && cut, ...warnings] };
     },
   ),
+  tool(
+    'list_saved_queries',
+    'List the saved queries: views for sql, saved searches, schedules, and alerts with their states, firing groups and errors.',
+    {},
+    async (_, routes) => ({ answer: await routes.get('/_api/queries') }),
+  ),
+  tool(
+    'run_saved_query',
+    'Return the rows of a saved query now, over its window if it has one. It writes nothing and notifies nobody.',
+    { name, limit: z.int().min(1).max(9_999).default(100).describe('Rows to return') },
+    async ({ name, limit }, routes) => {
+      const { warnings = [], ...answer } = await routes.post<SqlAnswer>(path`/_api/queries/${name}/run`, { limit });
+      return { answer, gaps: [answer.truncated && 'There are more rows: raise limit.', ...warnings] };
+    },
+  ),
 ];
 
 function howToContinue(end: number, size: number): string {

@@ -37,7 +37,7 @@ export function splitPointInTime(
   return { body, pit: { ...readPointInTime(id), id } };
 }
 
-/** Leaves out what was written after the point in time, if there is one. */
+/** Leaves out the offsets that the point in time lacks, if there is one. */
 export function rangesAt(
   pit: Pick<PointInTime, 'ranges'> | undefined,
   topic: string,
@@ -47,8 +47,8 @@ export function rangesAt(
   const then = new Map(pit.ranges.filter((range) => range.topic === topic).map((range) => [range.partition, range]));
   return ranges
     .map((range) => {
-      const { to = 0, held } = then.get(range.partition) ?? {};
-      return { ...range, to: Math.min(range.to, to), held };
+      const { from = 0, to = 0, held } = then.get(range.partition) ?? {};
+      return { ...range, from: Math.max(range.from, from), to: Math.min(range.to, to), held };
     })
     .filter(({ from, to }) => from < to);
 }

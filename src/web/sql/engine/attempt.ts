@@ -44,8 +44,10 @@ export async function attempt(
   const timer = setInterval(sendProgress, PROGRESS_MS);
   try {
     for (const each of views.byId.values()) noteStored(each, feeds);
+    // The search for the newest rows may go back before the ranges of a saved query.
+    const mayNarrow = run.format !== 'columns' && !views.hasFixedRanges;
     const [view, ...others] = views.byId.values();
-    if (view !== undefined && others.length === 0 && view.read.indexedRecords === 0 && run.format !== 'columns')
+    if (view !== undefined && others.length === 0 && view.read.indexedRecords === 0 && mayNarrow)
       await readOnlyNewest(syntax, view, parts, feeds);
     const outcome = Promise.withResolvers<SqlEnd | EngineFailure>();
     let columns: readonly SqlColumn[] = [];

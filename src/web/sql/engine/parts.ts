@@ -2,7 +2,7 @@ import type { KafkaClient } from '../../../client/index.ts';
 import type { Decoder } from '../../../decoding/index.ts';
 import type { ScanSource } from '../../scan/index.ts';
 import type { InvalidFile, StoredPartition } from '../../store/index.ts';
-import type { FromEngine, StoreQuestions } from '../messages.ts';
+import type { EngineQuestions, FromEngine, StoreQuestions } from '../messages.ts';
 import type { Catalog } from './catalog.ts';
 import type { DuckThread } from './duck-thread.ts';
 
@@ -26,6 +26,8 @@ export interface EngineParts {
   /** Looks up the current location of a topic's records. */
   findSource(topic: string): Promise<ScanSource>;
   readonly findMarks: StoreQuestions['marks'];
+  /** The saved queries in SQL that the user may see. */
+  views(): ReturnType<EngineQuestions['views']>;
   /** Undefined on a node without a data folder. */
   readonly store: Store | undefined;
   send(message: FromEngine): void;

@@ -13,10 +13,12 @@ import { fillTable } from './metadata-tables.ts';
 import { MissingPartitions } from './missing-partitions.ts';
 import type { EngineParts } from './parts.ts';
 import type { RowOutbox } from './row-outbox.ts';
+import { mayBeView, SavedViews } from './saved-views.ts';
 import { type Lengthened, positionBefore, withFullName } from './short-names.ts';
 import { parseQuery, type Syntax } from './syntax.ts';
 import { RECORD_COLUMNS } from './topic-table.ts';
 import { type Translated, translate } from './translation.ts';
+import { literal } from './typed-values.ts';
 import { assertOnlyListed } from './undecoded.ts';
 import { Uses } from './uses.ts';
 import { ColumnChoice, timestampNames } from './view-columns.ts';
@@ -37,7 +39,7 @@ const EXPLAIN = /^\s*explain\s+(?:analyze\s+)?/i;
 const READS_NO_RECORDS = /^\s*(?:describe\b|desc\b|show\b|explain\s+(?!\s|analyze\b))/i;
 const SHOW_TABLES = /^\s*show\s+(?:all\s+)?tables$/i;
 const TABLE_NAMES =
-  'select name from (select unnest([topic, current_table]) as name from chronik.topics) where name is not null order by name';
+  'select name from (select unnest([topic, current_table]) as name from chronik.topics) where name is not null';
 
 /**
  * One query, from its text to its last row. A value that does not fit its column restarts the query with wider types,
@@ -79,6 +81,10 @@ export class QueryRun {
     const { send } = this.#parts;
     const { format, bytesMax } = this.#query;
     this.#file = file;
+    if (this.#query.saved?.isDescription) {
+      send({ kind: 'columns', columns: (await this.describe()).columns });
+      return { rowCount: 0, isTruncated: false };
+    }
     await this.#begin();
     const isExport = format === 'csv' || format === 'ndjson';
     if (isExport && this.#topics.size === 0) return this.#stream(outbox);
@@ -112,9 +118,24 @@ export class QueryRun {
     this.#parts.send({ kind: 'progress', progress: { scannedRecords: 0, scannedBytes: 0, totalRecords: 0 } });
     await this.#parts.duck.setTimeZone(this.#query.timeZone);
     await this.#parts.duck.setArithmetic(this.#query.format === 'postgres');
+    if (this.#query.sql === TABLE_NAMES) {
+      const views = (await this.#parts.views()).map(([name]) => ` union select ${literal(name)}`);
+      this.#query = { ...this.#query, sql: `${TABLE_NAMES}${views.join('')} order by name` };
+    }
     this.#syntax = await this.#parse();
-    await this.#fillMetadataTables();
     this.#topics = await this.#findTopics(this.#syntax);
+    await this.#expandViews();
+    await this.#fillMetadataTables();
+  }
+
+  async #expandViews(): Promise<void> {
+    const [{ sql, saved }, syntax] = [this.#query, this.#syntax];
+    const known = new Set([...this.#topics.values()].flatMap(({ references }) => references));
+    if (syntax.tables.every((table) => known.has(table) || !mayBeView(table, syntax))) return;
+    const views = new SavedViews(this.#parts, await this.#parts.views());
+    const steps = await views.expand(sql, syntax, saved === undefined ? [] : [saved.name], new Set());
+    for (const step of steps) this.#insertions.unshift(step);
+    if (steps.length > 0) await this.#rewrite(steps.at(-1)!.sql);
   }
 
   /** Sends the warnings of a result. Throws SqlError if it depends on values that cannot be decoded. */
@@ -169,6 +190,7 @@ export class QueryRun {
             written: this.#syntax,
             parameters,
             uses,
+            saved: this.#query.saved,
             snapshot: format === 'columns' ? undefined : postgres?.snapshot,
           },
           this.#adaptation.concessions,
@@ -178,7 +200,8 @@ export class QueryRun {
         const sizes = [...views.byId.values()].map(
           ({ topic, ranges }) => [topic, ranges.reduce((sum, { from, to }) => sum + to - from, 0)] as const,
         );
-        this.#parts.send({ kind: 'topics', offsets: new Map(sizes) });
+        const readsCluster = syntax.tables.some(({ schema }) => schema.toLowerCase() === 'chronik');
+        this.#parts.send({ kind: 'topics', offsets: new Map(sizes), readsCluster });
         const resultFormats = postgres?.resultFormats ?? [];
         const run = { sql, parameters, format, timeZone, resultFormats, rowsMax: this.#rowsMax(), file: this.#file };
         const outcome = await attempt(this.#parts, { views, syntax, run }, target, this.#signal);

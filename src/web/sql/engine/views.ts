@@ -1,6 +1,6 @@
-import { type Gap, heldIn } from '../../scan/index.ts';
+import { type Gap, heldIn, type ScanRange } from '../../scan/index.ts';
 import { COUNTS_FUNCTION, type ScanTable } from '../duck/types.ts';
-import type { Snapshot, TopicMarks } from '../messages.ts';
+import type { SavedRun, Snapshot, TopicMarks } from '../messages.ts';
 import { queryError } from '../sql-error.ts';
 import { type ReadQuery, TopicRead } from '../stored/topic-read.ts';
 import { type FieldType, hasDecimals, NULL } from '../types/field-type.ts';
@@ -31,6 +31,7 @@ interface ViewQuery extends ReadQuery {
   readonly written: Syntax;
   readonly uses: Uses;
   readonly snapshot?: Snapshot | undefined;
+  readonly saved?: SavedRun | undefined;
   /** The views have their columns, but no records. */
   readonly isDeclared?: boolean;
 }
@@ -91,6 +92,7 @@ async function refuseUnquoted({ schema, name, node }: TableReference, topics: En
 /** The topics that a query reads, as views of the engine. */
 export class Views {
   readonly byId = new Map<number, TopicView>();
+  hasFixedRanges = false;
   readonly #parts: EngineParts;
   readonly #reads: Map<string, TopicRead>;
   readonly #onGap: (topic: string, gap: Gap) => void;
@@ -106,6 +108,7 @@ export class Views {
   async create(topics: ReadonlyMap<string, NamedTopic>, query: ViewQuery, concessions: Concessions): Promise<void> {
     const { duck } = this.#parts;
     const statements: string[] = [];
+    this.hasFixedRanges = query.saved?.ranges !== undefined;
     for (const [key, { table, references, isCurrent }] of topics) {
       const { schema, name } = references[0]!;
       if (schema !== '') await duck.ask(`create schema if not exists ${identifier(schema)}`);
@@ -135,8 +138,13 @@ export class Views {
         references.length === 1 && !query.isDeclared
           ? await boundsOf(query.syntax.statement, references[0]!, duck)
           : NO_BOUNDS;
-      const view = { key, name: viewName(schema, name), table, bounds, marked };
-      const rows = await this.#add(view, { ...query, hasHiddenRows: places !== undefined }, concessions);
+      const saved = isCurrent ? undefined : query.saved;
+      const window = saved?.window;
+      const fromMs = Math.max(bounds.fromMs, window?.fromMs ?? bounds.fromMs);
+      const view = { key, name: viewName(schema, name), table, bounds: { ...bounds, fromMs }, marked };
+      const hasHiddenRows = places !== undefined || window !== undefined;
+      const all = await this.#add(view, { ...query, saved, hasHiddenRows }, concessions);
+      const rows = window === undefined ? all : withinWindow(all, window);
       const current = `from (${rows}) semi join (${places}) using (_partition, _offset)`;
       statements.push(definition(view.name, places === undefined ? rows : current));
     }
@@ -176,7 +184,8 @@ export class Views {
     const { topic, keyType, valueType } = table;
     let read = this.#reads.get(key);
     if (read === undefined) {
-      const ranges = query.isDeclared ? [] : await catalog.ranges(topic, bounds, (gap) => this.#onGap(topic, gap));
+      const all = query.isDeclared ? [] : await catalog.ranges(topic, bounds, (gap) => this.#onGap(topic, gap));
+      const ranges = query.saved?.ranges === undefined ? all : withinRanges(all, query.saved.ranges.get(topic) ?? []);
       const { snapshot } = query;
       read = new TopicRead(
         snapshot ? await withinSnapshot(ranges, snapshot, table, this.#parts) : ranges,
@@ -229,6 +238,20 @@ export class Views {
   async drop(): Promise<void> {
     for (const name of this.#names) await this.#parts.duck.ask(`drop view if exists ${name}`);
   }
+}
+
+function withinWindow(rows: string, { fromMs, toMs }: NonNullable<SavedRun['window']>): string {
+  const [from, to] = [fromMs, toMs].map((ms) => `epoch_ms(${ms}::bigint)`);
+  return `from (${rows}) where _timestamp >= ${from} and _timestamp < ${to}`;
+}
+
+function withinRanges(ranges: readonly ScanRange[], limits: readonly ScanRange[]): ScanRange[] {
+  const byPartition = new Map(limits.map((each) => [each.partition, each]));
+  return ranges.flatMap((range) => {
+    const { from = 0, to = 0 } = byPartition.get(range.partition) ?? {};
+    const part = { ...range, from: Math.max(range.from, from), to: Math.min(range.to, to) };
+    return part.from < part.to ? part : [];
+  });
 }
 
 function definition(name: string, rows: string): string {

@@ -53,7 +53,11 @@ export class CatalogueTables {
     const topics = [...ids.keys()].filter(fits).sort();
     const warnings = [...ids.keys()].flatMap((name) => (fits(name) ? [] : tooLong(name)));
     const views = topics.map((topic) => topic + CURRENT).filter((name) => fits(name) && !ids.has(name));
+    const texts = new Map((await this.#parts.views()).filter(([name]) => !ids.has(name) && !views.includes(name)));
+    // A view's columns are kept under its text, as a topic's are under its id.
+    for (const [name, sql] of texts) ids.set(name, sql);
     const listed = withOids([
+      ...[...texts.keys()].map((name) => ({ schema: 'public', name, isView: true, topic: name }) as const),
       ...topics.map((name) => ({ schema: 'public', name, isView: false, topic: name }) as const),
       ...views.map(
         (name) => ({ schema: 'public', name, isView: true, topic: name.slice(0, -CURRENT.length) }) as const,
@@ -68,8 +72,8 @@ export class CatalogueTables {
       const wanted = new Set(named.map(({ topic }) => topic));
       // A name may be there by chance, but a query with an OID is about that table alone.
       const candidates = named.some(({ oid }) => constants.has(String(oid)))
-        ? topics.filter((name) => wanted.has(name))
-        : topics;
+        ? [...topics, ...texts.keys()].filter((name) => wanted.has(name))
+        : [...topics, ...texts.keys()];
       warnings.push(
         ...(await this.#describe(new Map(candidates.map((name) => [name, ids.get(name)!])), wanted, signal)),
       );

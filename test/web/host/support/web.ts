@@ -15,6 +15,7 @@ const USUAL_ANSWERS = {
   timeFields: () => [],
   documentIds: () => null,
   setups: () => null,
+  savedViews: () => [],
   topicTimes: () => [],
   unsearchableTopics: (topics: string[]) => topics,
 };

@@ -1,5 +1,6 @@
 import type { DuckThread } from '../../engine/duck-thread.ts';
 import { childrenOf, functionName, literalOf, type SyntaxNode } from '../../engine/nodes.ts';
+import { VIEW_ALIAS } from '../../engine/saved-views.ts';
 import { isFilled } from '../../engine/syntax.ts';
 import { identifier } from '../../engine/typed-values.ts';
 import type { PostgresRequest } from '../../messages.ts';
@@ -108,6 +109,7 @@ export class PostgresDialect extends Statements {
   }
 
   protected override async table(node: SyntaxNode, scope: Scope): Promise<SyntaxNode> {
+    if (node['alias'] === VIEW_ALIAS) return node;
     const names = ((node['column_name_alias'] ?? []) as readonly string[]).map((name) => this.#written.name(name));
     if (node.type === 'EXPRESSION_LIST') {
       const columns = (node['values'] as readonly unknown[][])[0]!.map((_, at) => `col${at} as column${at + 1}`);

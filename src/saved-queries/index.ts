@@ -1,0 +1,27 @@
+export { nextGroups, stateOf } from './alert.ts';
+export {
+  ALERTS_TOPIC,
+  completeDefinition,
+  conditionText,
+  DEFINITION_FIELDS,
+  type Definition,
+  durationMs,
+  isAlert,
+  LIST_FIELDS,
+  TEXT_FIELDS,
+} from './definition.ts';
+export type {
+  Change,
+  Commit,
+  Group,
+  Labels,
+  ListedQuery,
+  Measurement,
+  Notice,
+  Owner,
+  Positions,
+  Progress,
+  ResumePosition,
+  RunReport,
+  SavedQuery,
+} from './types.ts';

@@ -1,0 +1,57 @@
+import { counted } from '../../base/index.ts';
+import { existingTopics, type KafkaClient } from '../../client/index.ts';
+import type { Positions } from '../../saved-queries/index.ts';
+import { type RangePoint, resolveRange, type ScanRange } from '../scan/index.ts';
+
+/** The offsets of some topics after a position. */
+export interface NewRecords {
+  readonly topics: readonly { readonly topic: string; readonly topicId: string }[];
+  /** One for each partition, in their order. */
+  readonly ranges: readonly (ScanRange & { readonly topic: string })[];
+}
+
+/**
+ * Finds the records after `positions`, up to the first open transaction. A topic without a position begins at `start`;
+ * a new partition, and a topic that was created again, at their first record. `loss` says what was deleted unread.
+ */
+export async function newRecords(
+  kafka: KafkaClient,
+  names: readonly string[],
+  positions: Positions,
+  start: RangePoint,
+): Promise<NewRecords & { readonly loss: string | undefined }> {
+  const described = names.length === 0 ? [] : await existingTopics(kafka, names);
+  const ranges: NewRecords['ranges'][number][] = [];
+  let loss: string | undefined;
+  for (const description of described) {
+    const topic = description.name!;
+    const known = Object.hasOwn(positions, topic) ? positions[topic] : undefined;
+    const offsets = known?.topicId === description.topicId ? known.offsets : [];
+    const all = await resolveRange(kafka, topic, { description, from: known === undefined ? start : 'earliest' });
+    for (const { partition, from, to } of all) {
+      const next = offsets[partition] ?? from;
+      if (next < from)
+        loss = `${counted(from - next, 'offset')} of ${topic}-${partition} were deleted before they were read`;
+      // A new leader may briefly report an earlier end, which must not move the position back.
+      ranges.push({ topic, partition, from: Math.max(from, next), to: Math.max(to, next) });
+    }
+  }
+  return { topics: described.map(({ name, topicId }) => ({ topic: name!, topicId })), ranges, loss };
+}
+
+export function positionsAfter({ topics, ranges }: NewRecords): Positions {
+  const byTopic = Map.groupBy(ranges, ({ topic }) => topic);
+  return Object.fromEntries(
+    topics.map(({ topic, topicId }) => [topic, { topicId, offsets: byTopic.get(topic)!.map(({ to }) => to) }]),
+  );
+}
+
+export function offsetCount({ ranges }: NewRecords): number {
+  return ranges.reduce((sum, { from, to }) => sum + to - from, 0);
+}
+
+/** The first `share` of each range, with at least one offset. */
+export function firstPart(records: NewRecords, share: number): NewRecords {
+  const ranges = records.ranges.map((each) => ({ ...each, to: each.from + Math.ceil(share * (each.to - each.from)) }));
+  return { topics: records.topics, ranges };
+}

@@ -1,0 +1,384 @@
+import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { after, before, describe, it } from 'node:test';
+import pg from 'pg';
+import { Chronik } from '../../../src/server/index.ts';
+import { freePort } from '../../support/free-port.ts';
+import { eventually } from '../../support/patience.ts';
+import { runInProcess } from '../../support/run-command.ts';
+import { temporaryDirectory } from '../../support/system/temporary.ts';
+import { TransactionalClient } from '../../support/transactional-client.ts';
+import { commandFor, startReceiver } from './support/queries.ts';
+
+let chronik: Chronik;
+let receiver: Awaited<ReturnType<typeof startReceiver>>;
+let cli: ReturnType<typeof commandFor>;
+let postgresPort: number;
+const folder = temporaryDirectory('queries');
+
+async function start(name: string, settings: Record<string, string | number> = {}): Promise<void> {
+  const { host } = receiver;
+  const receivers = `hook=webhook:http://u:p@${host}/hook,chat=slack:http://${host}/chat,am=alertmanager:http://${host}`;
+  postgresPort = await freePort();
+  chronik = await Chronik.start({
+    storage: { folder: join(folder.path, name) },
+    consolePort: 0,
+    metricsPort: 0,
+    settings: { 'alert.receivers': receivers, 'postgres.port': postgresPort, 'num.partitions': 2, ...settings },
+  });
+  cli = commandFor('-b', chronik.bootstrapServers);
+}
+
+async function post(path: string, body: object) {
+  const headers = { 'content-type': 'application/json' };
+  const response = await fetch(`${chronik.consoleUrl}/${path}`, {
+    method: 'POST',
+    headers,
+    body: JSON.stringify(body),
+  });
+  assert.equal(response.status, 200, await response.clone().text());
+  return JSON.parse(await response.text());
+}
+
+async function sendAt(topic: string, records: readonly (readonly [timestamp: number, value: object])[]): Promise<void> {
+  await cli.run(['topic', 'create', topic, '--if-not-exists']);
+  await post(`_api/topics/${topic}/records`, {
+    records: records.map(([timestamp, value], at) => ({ timestamp, value, partition: at % 2 })),
+  });
+}
+
+const numbered = (from: number, to: number) => Array.from({ length: to - from }, (_, at) => ({ id: from + at }));
+const countIn = async (topic: string) => (await cli.sql(`select count(*) as n from "${topic}"`))[0].n;
+const untilCount = (topic: string, count: number) =>
+  eventually(async () => (await countIn(topic)) >= count, `${count} rows in ${topic}`);
+const changesOf = (alert: string) =>
+  receiver.bodies('/hook').flatMap((body) => (body.alert === alert ? body.changes : []));
+const untilChanges = (alert: string, count: number) =>
+  eventually(() => changesOf(alert).length >= count && changesOf(alert), `changes of ${alert}`);
+
+before(async () => {
+  receiver = await startReceiver();
+  await start('first');
+  await cli.send(
+    'orders',
+    [1, 2, 3].map((id) => ({ id, status: id < 3 ? 'paid' : 'open', total: 10 * id + 1 })),
+  );
+});
+after(async () => {
+  await chronik.stop();
+  receiver.close();
+  folder.remove();
+});
+
+describe('a view', () => {
+  before(async () => {
+    await cli.save('paid-orders', '--sql', "select * from orders where status = 'paid' -- ü");
+    await cli.save('mean', '--sql', 'with p as (from paid_orders) select sum(id) / count(*) as mean from p;');
+  });
+
+  it('stands wherever a topic can, also within other views', async () => {
+    const joined = `select 'é' as e, mean.mean, p.id from mean, "paid-orders" p join paid_orders q using (id) order by 3`;
+    assert.deepEqual(
+      await cli.sql(joined),
+      [1, 2].map((id) => ({ e: 'é', mean: 1.5, id })),
+    );
+    assert.equal((await cli.sql('describe mean'))[0].column_name, 'mean');
+    assert.deepEqual(
+      (await cli.sql('show tables')).map(({ name }) => name),
+      ['mean', 'orders', 'paid-orders'],
+    );
+    assert.deepEqual(await cli.sql('with mean as (select 7 as n) from mean'), [{ n: 7 }]);
+    assert.deepEqual(await cli.lines('query', 'run', 'mean', '--json'), [{ mean: 1.5 }]);
+  });
+
+  it('refuses cycles, mistakes, and a WITH that would change its meaning', async () => {
+    assert.match(await cli.refusal('query', 'save', 'paid-orders', '--sql', 'from mean'), /uses itself/);
+    assert.match(await cli.refusal('query', 'save', 'x', '--sql', 'select nothing from orders'), /nothing/);
+    assert.match(await cli.refusal('query', 'save', 'x', '--sql', 'select 1) union (select 2'), /syntax/i);
+    assert.match(await cli.refusal('sql', "with orders as (select 'paid' as status, 9 as id) from mean"), /hides/);
+  });
+
+  it("is in PostgreSQL's catalogue, and has the same rows for its clients", async () => {
+    const client = new pg.Client({ host: '127.0.0.1', port: postgresPort, user: 'any', database: 'chronik' });
+    await client.connect();
+    try {
+      assert.deepEqual((await client.query('select mean, 3 / 2 as own from public.mean')).rows, [
+        { mean: 1.5, own: 1 },
+      ]);
+      const columns = "select column_name, data_type from information_schema.columns where table_name = 'mean'";
+      assert.deepEqual((await client.query(columns)).rows, [{ column_name: 'mean', data_type: 'double precision' }]);
+    } finally {
+      await client.end();
+    }
+  });
+});
+
+describe('a schedule', () => {
+  it('keeps one row for each key in a compacted topic', async () => {
+    const sql = ['--sql', 'select status, sum(total) as total from orders group by status', '--every', '1s'];
+    await cli.save('sums', ...sql, '--into', 'totals', '--key', 'status');
+    await untilCount('totals', 4);
+    await cli.run(['query', 'delete', 'sums']);
+    assert.deepEqual(await cli.sql('select _key, total from totals__current order by 1'), [
+      { _key: 'open', total: 31 },
+      { _key: 'paid', total: 32 },
+    ]);
+    assert.match(await cli.refusal('query', 'save', 'x', ...sql, '--into', 'totals'), /is compacted/);
+    assert.match(await cli.refusal('query', 'save', 'x', ...sql, '--into', 'orders'), /its own topic/);
+    assert.match(await cli.refusal('query', 'save', 'x', ...sql, '--into', 'y', '--key', 'day'), /no column/);
+  });
+
+  it('copies each new committed record once, also beyond the limit of one run, and after a restart', async () => {
+    await cli.run(['topic', 'create', 'in', '--config', 'searchable=true']);
+    await cli.send('in', numbered(0, 110_000));
+    await cli.save('by-sql', '--sql', 'select id from "in"', '--every', '1s', '--new-records', '--into', 'out-sql');
+    await cli.save(
+      'by-search',
+      '--topics',
+      'in,out-se*',
+      '--search',
+      'id >= 100000',
+      '--every',
+      '1s',
+      '--into',
+      'out-search',
+    );
+    await Promise.all([untilCount('out-sql', 110_000), untilCount('out-search', 10_000)]);
+    const producer = await TransactionalClient.start(chronik.port, 'aborts', 2);
+    await producer.produce('in', 0, JSON.stringify({ id: 999_999 }));
+    await cli.send('in', numbered(110_000, 110_005));
+    await producer.end(false);
+    producer.close();
+    await chronik.stop();
+    await start('first');
+    await cli.send('in', numbered(110_005, 110_010));
+    for (const [topic, n] of [
+      ['out-sql', 110_010],
+      ['out-search', 10_010],
+    ] as const) {
+      await untilCount(topic, n);
+      const counts = `select count(*) as n, count(distinct id) as ids, max(id) as last from "${topic}"`;
+      assert.deepEqual(await cli.sql(counts), [{ n, ids: n, last: 110_009 }]);
+    }
+  });
+
+  it('is in a backup with its position, and continues after a restore', async () => {
+    const backup = join(folder.path, 'backup');
+    await cli.run(['backup', '--all', '--to', backup]);
+    await chronik.stop();
+    await start('second');
+    await cli.run(['restore', '--from', backup]);
+    assert.deepEqual(await cli.sql('from mean'), [{ mean: 1.5 }]);
+    await cli.send('in', [{ id: 200_000 }]);
+    await eventually(
+      async () => (await cli.sql('select id from "out-sql" where id = 200000')).length > 0,
+      'the new row',
+    );
+    assert.equal(await countIn('out-sql'), 110_011);
+    for (const name of ['by-sql', 'by-search']) await cli.run(['query', 'delete', name]);
+  });
+
+  it('gives each record to one window, and stamps its rows with the end of it', async () => {
+    const startMs = Math.ceil(Date.now() / 1_000) * 1_000 + 3_000;
+    await sendAt(
+      'timed',
+      [-60_000, 0, 999, 1_000].map((ms, id) => [startMs + ms, { id }]),
+    );
+    await cli.save('windows', '--sql', 'select id from timed', '--every', '1s', '--window', '1s', '--into', 'seconds');
+    await untilCount('seconds', 3);
+    await cli.run(['query', 'delete', 'windows']);
+    assert.deepEqual(await cli.sql(`select id, epoch_ms(_timestamp) - ${startMs} as ms from seconds order by id`), [
+      { id: 1, ms: 1_000 },
+      { id: 2, ms: 1_000 },
+      { id: 3, ms: 2_000 },
+    ]);
+  });
+});
+
+describe('an alert', () => {
+  const FAST = ['--every', '1s', '--delay', '0s'];
+
+  it('fires and resolves for each group, with lines and a link, in the format of each receiver', async () => {
+    await cli.send('logs', [{ service: 'web', level: 'info' }]);
+    const search = ['--topics', 'logs', '--search', 'level:error', '--by', 'service,code', '--above', '1'];
+    await cli.save('errors', ...search, ...FAST, '--window', '4s', '--notify', 'hook,chat,am');
+    const line = { service: 'pay ments', code: 500, level: 'error', message: '<!channel> timed\nout' };
+    await cli.send('logs', [line, line, { ...line, service: 'web' }]);
+    const [firing] = await untilChanges('errors', 1);
+    assert.deepEqual([firing.state, firing.labels, firing.value], ['firing', { service: 'pay ments', code: '500' }, 2]);
+    assert.deepEqual(
+      firing.lines.map((text: string) => text.slice(25)),
+      ['<!channel> timed out', '<!channel> timed out'],
+    );
+    const linked = new URLSearchParams(firing.link.split('?')[1]).get('q')!;
+    assert.equal(await cli.run(['search', 'logs', linked, '--count']), '2\n');
+    assert.match(await (await fetch(chronik.metricsUrl!)).text(), /^chronik_query_firing_groups\{query="errors"\} 1$/m);
+    assert.equal((await untilChanges('errors', 2))[1].state, 'resolved');
+    assert.deepEqual(
+      (await cli.sql("select state from _alerts where alert = 'errors'")).map(({ state }) => state),
+      ['firing', 'resolved'],
+    );
+    assert.equal(receiver.got.find(({ path }) => path === '/hook')!.authorization, `Basic ${btoa('u:p')}`);
+    const [{ text, blocks }] = receiver.bodies('/chat');
+    assert.equal(text, 'errors service=pay ments code=500 is firing: 2 is above 1 in 4s');
+    assert.equal(blocks.find((block: object) => JSON.stringify(block).includes('<!channel>')).text.type, 'plain_text');
+    assert.deepEqual(receiver.bodies('/api/v2/alerts')[0][0].labels, { alertname: 'errors', ...firing.labels });
+    await cli.run(['query', 'delete', 'errors']);
+  });
+
+  it('is not resolved by a failing query, and repeats a failed delivery in order', async () => {
+    await cli.send('levels', [{ tank: 'a', level: 9 }]);
+    await cli.save(
+      'tanks',
+      '--sql',
+      'select tank, max(level) from levels group by tank',
+      '--above',
+      '5',
+      '--every',
+      '1s',
+      '--notify',
+      'hook',
+    );
+    await untilChanges('tanks', 1);
+    receiver.status = 500;
+    await cli.run(['topic', 'delete', 'levels']);
+    const failed = await cli.until('tanks', ({ undelivered }) => undelivered[0]?.error != null);
+    assert.deepEqual([failed.state, failed.groups[0]!.state], ['error', 'firing']);
+    assert.deepEqual(failed.undelivered, [{ receiver: 'hook', waiting: 1, error: 'it answers with status 500' }]);
+    await cli.send('levels', [{ tank: 'a', level: 1 }]);
+    await cli.until('tanks', ({ state }) => state === 'ok');
+    receiver.status = 200;
+    assert.deepEqual(
+      (await untilChanges('tanks', 4)).map(({ state }) => state),
+      ['firing', 'error', 'recovered', 'resolved'],
+    );
+    await cli.run(['query', 'delete', 'tanks']);
+  });
+
+  it('finds a silent group, and tells of it only when it is no longer muted', async () => {
+    await sendAt(
+      'beats',
+      Array.from({ length: 240 }, (_, at) => [Date.now() + at * 500, { service: 'web' }]),
+    );
+    await cli.send('beats', [{ service: 'mail' }]);
+    await cli.save(
+      'quiet',
+      '--topics',
+      'beats',
+      '--by',
+      'service',
+      '--silent',
+      ...FAST,
+      '--window',
+      '5s',
+      '--notify',
+      'hook',
+    );
+    await cli.run(['query', 'mute', 'quiet', '1h']);
+    const { groups, undelivered } = await cli.until('quiet', ({ state }) => state === 'firing');
+    assert.deepEqual(
+      [groups.map(({ labels }) => labels), undelivered, changesOf('quiet')],
+      [[{ service: 'mail' }], [], []],
+    );
+    await cli.run(['query', 'unmute', 'quiet']);
+    assert.equal((await untilChanges('quiet', 1))[0].summary, 'quiet service=mail is firing: silent for 5s');
+    await cli.run(['query', 'delete', 'quiet']);
+  });
+
+  it('has the same preview as a search and in SQL', async () => {
+    const atMs = Math.floor(Date.now() / 60_000) * 60_000 - 600_000;
+    await sendAt(
+      'past',
+      [0, 1, 2, -300_000].map((ms) => [atMs + ms, { service: 'web' }]),
+    );
+    for (const query of [
+      { topics: 'past', by: ['service'] },
+      { sql: 'select service, count(*) from past group by all' },
+    ]) {
+      const { changes } = await post('_api/alert-preview', { ...query, above: 2, window: '2m' });
+      const minutes = changes.map((each: { state: string; atMs: number }) => [
+        each.state,
+        Math.ceil((each.atMs - atMs) / 60_000),
+      ]);
+      assert.deepEqual(minutes, [
+        ['firing', 1],
+        ['resolved', 3],
+      ]);
+    }
+  });
+
+  it('is refused with an address for a receiver, without a value, or with a mistake', async () => {
+    const save = (...options: string[]) => cli.refusal('query', 'save', 'x', '--above', '1', ...options);
+    assert.match(
+      await save('--topics', 'logs', '--notify', `http://${receiver.host}`),
+      /no receiver .* hook, chat and am/,
+    );
+    assert.match(await save('--sql', 'select status from orders'), /needs a number in its last column/);
+    assert.match(await save('--topics', 'logs', '--search', 'level:(error'), /\)|bracket|parenthes/);
+    assert.match(await save('--topics', 'nothing-*'), /no topic/);
+  });
+});
+
+describe('a seed file', () => {
+  it('declares saved queries, for chronik apply and for the start', async () => {
+    const file = join(folder.path, 'seed.yaml');
+    writeFileSync(file, 'topics: [jobs]\nqueries:\n  - {name: idle, topics: jobs, silent: true, notify: hook}\n');
+    const changes = async () => JSON.parse(await cli.run(['apply', file, '--json'])).changes;
+    assert.deepEqual([await changes(), await changes()], [2, 0]);
+    await untilChanges('idle', 1);
+    await chronik.stop();
+    await start('third', { 'seed.file': file });
+    await untilChanges('idle', 2);
+    assert.equal(await changes(), 0);
+  });
+});
+
+describe('chronik search', () => {
+  it('follows a query across topics, also new ones and records with old timestamps', async () => {
+    await cli.send(
+      'app-a',
+      [1, 2, 3].map((id) => ({ id, level: 'error' })),
+    );
+    const interruption = new AbortController();
+    let output = '';
+    const args = ['-b', chronik.bootstrapServers, 'search', 'app-*', 'level:error', '--follow', '-n', '1', '--json'];
+    const following = runInProcess(args, { interrupted: interruption.signal, onOutput: (text) => (output += text) });
+    await eventually(() => output !== '', 'the newest match');
+    await sendAt('app-b', [
+      [Date.now() - 3_600_000, { id: 4, level: 'error' }],
+      [Date.now(), { id: 0, level: 'info' }],
+    ]);
+    await cli.send(
+      'app-a',
+      numbered(5, 12_000).map((each) => ({ ...each, level: 'error' })),
+    );
+    await eventually(() => output.split('\n').length > 11_997, 'all matches');
+    interruption.abort();
+    assert.equal((await following).code, 0);
+    const ids = output
+      .trimEnd()
+      .split('\n')
+      .map((line) => JSON.parse(line).value.id)
+      .slice(1);
+    assert.deepEqual(
+      ids.sort((a, b) => a - b),
+      numbered(4, 12_000).map(({ id }) => id),
+    );
+  });
+
+  it('shows the records around one, from all partitions, also with equal timestamps or the same field', async () => {
+    const nowMs = Date.now();
+    const times = [-3_600_000, -2, 0, 0, 0, 0, 5, 3_600_000];
+    await sendAt(
+      'pods',
+      times.map((ms, id) => [nowMs + ms, { id, pod: { name: id % 3 === 1 ? 'a-1' : 'a-2' } }]),
+    );
+    const around = async (...options: string[]) =>
+      (await cli.lines('search', 'pods', '--around', '0:2', '--json', ...options)).map(({ value }) => value.id);
+    assert.deepEqual(await around('-n', '2'), [1, 2, 4, 3, 5]);
+    assert.deepEqual(await around(), [0, 1, 2, 4, 3, 5, 6, 7]);
+    assert.deepEqual(await around('--same', 'pod.name'), [1, 4, 7]);
+    assert.match(await cli.refusal('search', 'pods', '--around', '0:9'), /no record at offset 9/);
+  });
+});
