@@ -32,6 +32,7 @@ import { otherSites } from './console/checks/other-sites.ts';
 import { pages } from './console/checks/pages.ts';
 import { queries } from './console/checks/queries.ts';
 import { roles } from './console/checks/roles.ts';
+import { savedQueries } from './console/checks/saved-queries.ts';
 import { schemas } from './console/checks/schemas.ts';
 import { search } from './console/checks/search.ts';
 import { signOnCheck } from './console/checks/sign-on.ts';
@@ -67,6 +68,7 @@ const checks: Readonly<Record<string, Check>> = {
   'hit-table': hitTable,
   meaning,
   keys,
+  savedQueries,
   messages,
   schemas,
   offsets,

@@ -86,6 +86,7 @@ const PAGE_NEEDS: Readonly<Record<string, Needs>> = {
   groups: 'Describe any group',
   search: 'Read any topic',
   sql: 'Describe any topic',
+  queries: 'Read any topic',
   schemas: 'Read schemas',
   iceberg: 'Read any topic',
   connect: 'DescribeConfigs cluster',

@@ -15,6 +15,7 @@ export const pages: readonly PageEntry[] = [
   { path: 'groups', title: 'Groups', load: () => import('./groups.tsx') },
   { path: 'search', title: 'Search', load: () => import('./search/index.tsx') },
   { path: 'sql', title: 'SQL', load: () => import('./sql/index.tsx') },
+  { path: 'queries', title: 'Saved queries', load: () => import('./queries/index.tsx') },
   { path: 'schemas', title: 'Schemas', load: () => import('./schemas/index.tsx') },
   { path: 'iceberg', title: 'Iceberg', load: () => import('./iceberg.tsx') },
   { path: 'connect', title: 'Connect', load: () => import('./connect/index.tsx') },

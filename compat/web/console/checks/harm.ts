@@ -115,8 +115,7 @@ function twoTabs(stage: Stage): Promise<void> {
     }
     await other.close();
     await page.reload();
-    await page.getByRole('button', { name: 'Queries' }).click();
-    for (const name of ['first', 'second']) await page.getByRole('button', { name: `Forget ${name}` }).waitFor();
+    for (const name of ['first', 'second']) await page.getByRole('link', { name }).waitFor();
   });
 }
 

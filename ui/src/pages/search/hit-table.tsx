@@ -1,4 +1,4 @@
-import { Timestamp } from '../../components/index.ts';
+import { Button, Timestamp } from '../../components/index.ts';
 import { href } from '../../navigation.ts';
 import { contentOf, fragmentsOf, type HitField, hasLongTexts, markedText } from './hit-fields.ts';
 import { MARK } from './marked-text.ts';
@@ -12,9 +12,12 @@ interface HitTableProps {
   readonly columns: readonly string[];
   /** The last column has all other fields of a hit, and not only those with a match. */
   readonly showsAll: boolean;
+  /** The id of the hit to emphasize. */
+  readonly current?: string;
+  readonly onAround?: ((hit: Hit) => void) | undefined;
 }
 
-export function HitTable({ hits, columns, showsAll }: HitTableProps) {
+export function HitTable({ hits, columns, showsAll, current, onAround }: HitTableProps) {
   const othersOf = (hit: Hit): (readonly [name: string, field: HitField])[] => {
     const others = [...contentOf(hit).fields].filter(([name]) => !columns.includes(name));
     const isFound = ([, field]: (typeof others)[number]): boolean => fragmentsOf(hit, field).length > 0;
@@ -45,8 +48,8 @@ export function HitTable({ hits, columns, showsAll }: HitTableProps) {
         </thead>
         <tbody>
           {rows.map(({ hit, others }) => (
-            <tr key={hit._id}>
-              <RecordCell hit={hit} />
+            <tr key={hit._id} aria-current={hit._id === current || undefined}>
+              <RecordCell hit={hit} onAround={onAround} />
               {columns.map((name, at) => {
                 const field = contentOf(hit).fields.get(name);
                 return (
@@ -80,13 +83,18 @@ export function HitTable({ hits, columns, showsAll }: HitTableProps) {
   );
 }
 
-function RecordCell({ hit }: { hit: Hit }) {
+function RecordCell({ hit, onAround }: { hit: Hit } & Pick<HitTableProps, 'onAround'>) {
   const [, partition = '', offset = ''] = /-(\d+)-(\d+)$/.exec(hit._id) ?? [];
   return (
     <td class="place">
       <a href={href(['topics', hit._index], { partition, offset })}>
         <strong>{hit._index}</strong> {partition}:{offset}
-      </a>
+      </a>{' '}
+      {onAround !== undefined && (
+        <Button kind="quiet" label="Show the records around it" onClick={() => onAround(hit)}>
+          ⇅
+        </Button>
+      )}
       <div class="muted">
         <Timestamp ms={contentOf(hit).timestamp} />
       </div>

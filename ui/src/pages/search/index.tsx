@@ -18,9 +18,12 @@ import { zoneName } from '../../preferences.ts';
 import { FixButton } from '../../query/fix-button.tsx';
 import { RequestError } from '../../request.ts';
 import { submitQuery, typedText } from '../../typed-text.ts';
+import { SaveButtons } from '../queries/save-dialog.tsx';
 import { useColumns } from '../topic/messages/use-columns.ts';
+import { AroundDialog } from './around-dialog.tsx';
 import { FieldList } from './field-list.tsx';
 import { knownFields, learnFields } from './fields.ts';
+import { Following } from './following.tsx';
 import { namesIn, usualColumns } from './hit-fields.ts';
 import { HitTable } from './hit-table.tsx';
 import { MARK } from './marked-text.ts';
@@ -104,9 +107,13 @@ export default function SearchPage() {
 
   const zone = zoneName.value;
   const body = useMemo(() => bodyOf(query, zone), [query.toString(), zone]);
+  // Saving and following have no options for the others.
+  const isPlain = !isByMeaning && !query.has('current');
+  const isFollowing = isPlain && !isHeld && query.has('follow');
+  const [around, setAround] = useState<Hit>();
   const { answer, error, isRunning, stop } = useSearch(
     topics,
-    body === undefined || isHeld ? undefined : JSON.stringify({ ...body, ...facetsIn(zone) }),
+    body === undefined || isHeld || isFollowing ? undefined : JSON.stringify({ ...body, ...facetsIn(zone) }),
   );
   // Each control also applies the typed texts, so that the results are what the whole form says.
   const submit = (changes: Query = {}): void =>
@@ -125,8 +132,18 @@ export default function SearchPage() {
   const isZoomed = /^\d+$/.test(from);
   const Instead = body === undefined ? Hints : HeldQuery;
 
+  const typed = { topics: chosenTopics.replace(/\s/g, '') || '*', search: text.trim() };
+  const actions = (
+    <>
+      <Button disabled={!isPlain} onClick={() => submit({ follow: !isFollowing })}>
+        {isFollowing ? 'Stop following' : 'Follow'}
+      </Button>
+      <SaveButtons definition={isPlain ? typed : undefined} />
+    </>
+  );
+
   return (
-    <Page title="Search">
+    <Page title="Search" actions={actions}>
       <form
         class="search-form"
         onSubmit={(event) => {
@@ -143,26 +160,7 @@ export default function SearchPage() {
         {offersMeaning && (
           <Field label="By meaning" value={meaning} onInput={setMeaning} placeholder="Describe it in your own words" />
         )}
-        <div class="row">
-          <Field label="Topics" value={chosenTopics} onInput={setChosenTopics} placeholder="all; or orders, log-*" />
-          <Select
-            label="Period"
-            value={isZoomed ? 'chosen' : from}
-            options={isZoomed ? [...PERIODS, ['chosen', 'Chosen below']] : PERIODS}
-            onChange={(value) => submit({ from: value, to: null })}
-          />
-          <Select
-            label="Order"
-            value={isByMeaning ? 'nearest' : (query.get('order') ?? '')}
-            options={isByMeaning ? [['nearest', 'Nearest first']] : ORDERS}
-            onChange={(order) => submit({ order })}
-          />
-          <Checkbox
-            label="Only the current record of each key"
-            checked={query.has('current')}
-            onChange={(current) => submit({ current })}
-          />
-        </div>
+        <Scope topics={chosenTopics} onTopics={setChosenTopics} submit={submit} />
       </form>
       <Caveats of={answer} onFix={({ text: q }) => pushQuery({ q })} />
       {error !== undefined && (
@@ -170,7 +168,10 @@ export default function SearchPage() {
           <FixButton text={query.get('q') ?? ''} onFix={(q) => pushQuery({ q })} />
         </ErrorNotice>
       )}
-      {body === undefined || isHeld ? (
+      {around !== undefined && <AroundDialog hit={around} onClose={() => setAround(undefined)} />}
+      {isFollowing ? (
+        <Following topics={topics} query={query.get('q') ?? ''} onAround={setAround} />
+      ) : body === undefined || isHeld ? (
         <Instead />
       ) : (
         error === undefined && (
@@ -178,7 +179,8 @@ export default function SearchPage() {
             <Status answer={answer} isRunning={isRunning} isEdited={isEdited} stop={stop} />
             {isZoomed && (
               <p class="zoomed">
-                <Timestamp ms={Number(from)} /> to <Timestamp ms={Number(query.get('to'))} />{' '}
+                <Timestamp ms={Number(from)} /> to{' '}
+                {query.has('to') ? <Timestamp ms={Number(query.get('to'))} /> : 'now'}{' '}
                 <Button kind="quiet" onClick={() => pushQuery({ from: null, to: null })}>
                   Show all time
                 </Button>
@@ -191,12 +193,42 @@ export default function SearchPage() {
                 topics={topics}
                 body={body}
                 isRunning={isRunning}
+                onAround={setAround}
               />
             )}
           </>
         )
       )}
     </Page>
+  );
+}
+
+function Scope(props: { topics: string; onTopics: (topics: string) => void; submit: (changes: Query) => void }) {
+  const { topics, onTopics, submit } = props;
+  const { query } = place.value;
+  const from = query.get('from') ?? '';
+  const [isZoomed, isByMeaning] = [/^\d+$/.test(from), query.has('meaning')];
+  return (
+    <div class="row">
+      <Field label="Topics" value={topics} onInput={onTopics} placeholder="all; or orders, log-*" />
+      <Select
+        label="Period"
+        value={isZoomed ? 'chosen' : from}
+        options={isZoomed ? [...PERIODS, ['chosen', 'Chosen below']] : PERIODS}
+        onChange={(value) => submit({ from: value, to: null })}
+      />
+      <Select
+        label="Order"
+        value={isByMeaning ? 'nearest' : (query.get('order') ?? '')}
+        options={isByMeaning ? [['nearest', 'Nearest first']] : ORDERS}
+        onChange={(order) => submit({ order })}
+      />
+      <Checkbox
+        label="Only the current record of each key"
+        checked={query.has('current')}
+        onChange={(current) => submit({ current })}
+      />
+    </div>
   );
 }
 
@@ -301,9 +333,10 @@ interface ResultsProps {
   readonly topics: string;
   readonly body: Record<string, unknown>;
   readonly isRunning: boolean;
+  readonly onAround: (hit: Hit) => void;
 }
 
-function Results({ answer, topics, body, isRunning }: ResultsProps) {
+function Results({ answer, topics, body, isRunning, onAround }: ResultsProps) {
   const [more, setMore] = useState<readonly Hit[]>([]);
   const [isLoading, setLoading] = useState(false);
   const [isAtEnd, setAtEnd] = useState(false);
@@ -369,7 +402,12 @@ function Results({ answer, topics, body, isRunning }: ResultsProps) {
           matching={{ query: body['query'], current: body['current'] }}
         />
         <div>
-          <HitTable hits={all} columns={columns.names} showsAll={columns.names.every((name) => name === 'key')} />
+          <HitTable
+            hits={all}
+            columns={columns.names}
+            showsAll={columns.names.every((name) => name === 'key')}
+            onAround={onAround}
+          />
           {failure !== undefined && <ErrorNotice error={failure} />}
           {hits.length >= PAGE_HITS && !place.value.query.has('meaning') && !isRunning && !isAtEnd && (
             <Button onClick={loadMore} isBusy={isLoading}>

@@ -4,10 +4,11 @@ import { formatBytes, formatCount } from '../../format.ts';
 import { useSettled } from '../../load.ts';
 import { place, pushQuery } from '../../navigation.ts';
 import { submitQuery, typedText } from '../../typed-text.ts';
+import { SaveButtons } from '../queries/save-dialog.tsx';
 import { Editor, insertText } from './editor.tsx';
 import { ExampleList } from './example-list.tsx';
 import { remember } from './queries.ts';
-import { QueriesDialog, SaveDialog } from './query-dialogs.tsx';
+import { QueriesDialog } from './query-dialogs.tsx';
 import { Results } from './results.tsx';
 import { type Problem, type Progress, useRun } from './run.ts';
 import { TableList } from './table-list.tsx';
@@ -19,7 +20,7 @@ export default function Sql() {
   const asked = place.value.query.get('q') ?? '';
   const [text, setText] = typedText('q', asked);
   const allowsPartial = place.value.query.has('partial');
-  const [dialog, setDialog] = useState<'save' | 'queries'>();
+  const [dialog, setDialog] = useState<'queries'>();
   const field = useRef<HTMLTextAreaElement>(null);
   const { run, isRunning, stop } = useRun(isHeld ? '' : asked, allowsPartial);
   const listed = useTables('').tables;
@@ -41,9 +42,7 @@ export default function Sql() {
   const actions = (
     <>
       <Button onClick={() => setDialog('queries')}>Queries</Button>
-      <Button onClick={() => setDialog('save')} disabled={text.trim() === ''}>
-        Save
-      </Button>
+      <SaveButtons definition={text.trim() === '' ? undefined : { sql: text.trim() }} />
     </>
   );
   return (
@@ -83,7 +82,6 @@ export default function Sql() {
         </div>
         <TableList onInsert={(name) => insertText(field.current!, name)} />
       </div>
-      {dialog === 'save' && <SaveDialog query={text} onClose={() => setDialog(undefined)} />}
       {dialog === 'queries' && <QueriesDialog onChoose={choose} onClose={() => setDialog(undefined)} />}
     </Page>
   );

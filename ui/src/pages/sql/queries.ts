@@ -34,6 +34,7 @@ function storedList(key: string) {
 }
 
 const [history, changeHistory] = storedList('chronik.sql.history');
+/** Releases before 0.9.0 saved queries here. */
 const [saved, changeSaved] = storedList('chronik.sql.saved');
 
 export { history, saved };
@@ -41,14 +42,6 @@ export { history, saved };
 export function remember(query: string): void {
   changeHistory((all) =>
     [{ query, at: Date.now() }, ...all.filter((each) => each.query !== query)].slice(0, HISTORY_MAX),
-  );
-}
-
-export function save(name: string, query: string): void {
-  changeSaved((all) =>
-    [...all.filter((each) => each.name !== name), { name, query, at: Date.now() }].sort((a, b) =>
-      a.name! < b.name! ? -1 : 1,
-    ),
   );
 }
 

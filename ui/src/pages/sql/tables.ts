@@ -12,7 +12,7 @@ export interface TableEntry {
   /** The name as written in a query. */
   readonly name: string;
   readonly topic: string | null;
-  readonly table_type: 'TOPIC' | 'METADATA';
+  readonly table_type: 'TOPIC' | 'VIEW' | 'METADATA';
 }
 
 /** Columns of the tables that were looked at. */
