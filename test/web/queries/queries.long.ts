@@ -25,7 +25,13 @@ async function start(name: string, settings: Record<string, string | number> = {
     storage: { folder: join(folder.path, name) },
     consolePort: 0,
     metricsPort: 0,
-    settings: { 'alert.receivers': receivers, 'postgres.port': postgresPort, 'num.partitions': 2, ...settings },
+    settings: {
+      'alert.receivers': receivers,
+      'postgres.port': postgresPort,
+      'num.partitions': 2,
+      'sql.niceness': 0,
+      ...settings,
+    },
   });
   cli = commandFor('-b', chronik.bootstrapServers);
 }

@@ -19,7 +19,7 @@ describe('saved queries on a cluster with ACLs', () => {
 
   before(async () => {
     const { settings } = await Secured.create(folder.path, []);
-    chronik = await Chronik.start({ consolePort: 0, settings });
+    chronik = await Chronik.start({ consolePort: 0, settings: { ...settings, 'sql.niceness': 0 } });
     const as = (user: string) =>
       commandFor('-b', chronik.bootstrapServers, '--command-config', join(folder.path, `${user}.properties`));
     admin = as('admin');
