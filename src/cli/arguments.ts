@@ -41,6 +41,15 @@ export function nameValue(
   return [...before, [text.slice(0, at), text.slice(at + 1)]];
 }
 
+/** As `nameValue`, for the settings of a topic. Those in milliseconds also take a duration such as 90d. */
+export function topicSetting(
+  text: string,
+  before: readonly (readonly [string, string])[] = [],
+): (readonly [string, string])[] {
+  const [name, value] = nameValue(text)[0]!;
+  return [...before, [name, name.endsWith('.ms') && DURATION.test(value) ? String(duration(value)) : value]];
+}
+
 /** Parses a list of partitions such as `0,2,5-7`. */
 export function partitionList(text: string): number[] {
   const partitions: number[] = [];

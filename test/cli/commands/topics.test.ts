@@ -106,7 +106,7 @@ test('nothing is deleted without confirmation', async () => {
 });
 
 test('config sets settings, shows their source, and rejects unknown ones by name', async () => {
-  await chronik('topic create set --config retention.ms=60000');
+  await chronik('topic create set --config retention.ms=1m');
   assert.equal((await chronik('config set topic:set max.message.bytes=2000 retention.ms=')).code, 0);
   const own = [{ name: 'max.message.bytes', value: '2000', source: 'topic', readOnly: false }];
   assert.deepEqual(await json('config get topic:set'), own);

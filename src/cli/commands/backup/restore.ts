@@ -2,7 +2,7 @@ import { type Command, Option } from 'commander';
 import { type Restore, restore, Transfer } from '../../../backup/index.ts';
 import { bytesText, systemClock } from '../../../base/index.ts';
 import { type Finding, verdictOf } from '../../../recovery-points/index.ts';
-import { nameValue, wholeNumber } from '../../arguments.ts';
+import { topicSetting, wholeNumber } from '../../arguments.ts';
 import { UsageError } from '../../failure.ts';
 import { note, printJson, printTable } from '../../output/output.ts';
 import { missingNote, source } from './backup.ts';
@@ -40,7 +40,7 @@ export function addRestoreCommand(program: Command): void {
       'leave out the records that the topic had deleted at the time of its last backup; default for compacted topics',
     )
     .addOption(new Option('--with-deleted', 'restore them; default for other topics').conflicts('withoutDeleted'))
-    .option('-c, --config <name=value>', 'a setting instead of the saved one; may be repeated', nameValue)
+    .option('-c, --config <name=value>', 'a setting instead of the saved one; may be repeated', topicSetting)
     .option('-r, --replication-factor <count>', 'replicas of each partition; -1: as before', wholeNumber(-1), -1)
     .option('--no-groups', 'without the committed offsets that were saved')
     .addHelpText(

@@ -13,7 +13,7 @@ import {
   totalSize,
 } from '../../../client/index.ts';
 import { ErrorCode } from '../../../protocol/index.ts';
-import { nameValue, partitionList, wholeNumber } from '../../arguments.ts';
+import { partitionList, topicSetting, wholeNumber } from '../../arguments.ts';
 import type { GlobalOptions } from '../../connection/session.ts';
 import { withKafka } from '../../connection/with-kafka.ts';
 import { CommandError, UsageError } from '../../failure.ts';
@@ -51,7 +51,7 @@ export function addTopicCommands(program: Command): void {
     .description('create topics')
     .option('-p, --partitions <count>', 'number of partitions; -1: the broker’s default', wholeNumber(-1), -1)
     .option('-r, --replication-factor <count>', 'replicas of each partition; -1: the default', wholeNumber(-1), -1)
-    .option('-c, --config <name=value>', 'a setting of the topic; may be repeated', nameValue)
+    .option('-c, --config <name=value>', 'a setting of the topic; may be repeated', topicSetting)
     .option('--if-not-exists', 'do nothing for a topic that exists')
     .addHelpText(
       'after',
@@ -83,7 +83,7 @@ has of a tiered topic: records before LOCAL START are only there.`,
     .command('alter <name>')
     .description('add partitions, set or delete settings')
     .option('-p, --partitions <count>', 'the new number of partitions, larger than now', wholeNumber(1))
-    .option('-c, --config <name=value>', 'set; may be repeated', nameValue)
+    .option('-c, --config <name=value>', 'set; may be repeated', topicSetting)
     .option('--delete-config <name...>', 'back to the broker’s default')
     .option('-y, --yes', 'do not ask before a change that deletes records')
     .action((name: string, _: unknown, command: Command) => alterTopic(name, command.optsWithGlobals()));
