@@ -3,7 +3,7 @@ import { Dialog, ErrorNotice, Select } from '../../components/index.ts';
 import { request } from '../../request.ts';
 import { contentOf, hasLongTexts, usualColumns } from './hit-fields.ts';
 import { HitTable } from './hit-table.tsx';
-import type { Hit } from './use-search.ts';
+import { type Hit, placeOf } from './use-search.ts';
 
 const COUNTS = ['10', '50', '200'].map((count) => [count, count] as const);
 
@@ -15,7 +15,7 @@ export function AroundDialog({ hit, onClose }: { hit: Hit; onClose: () => void }
   useEffect(() => {
     const controller = new AbortController();
     const { signal } = controller;
-    const [, partition, offset] = /-(\d+)-(\d+)$/.exec(hit._id)!.map(Number);
+    const [, partition, offset] = /-(\d+)-(\d+)$/.exec(placeOf(hit))!.map(Number);
     const body = {
       topic: hit._index,
       partition,
@@ -53,7 +53,7 @@ export function AroundDialog({ hit, onClose }: { hit: Hit; onClose: () => void }
             hits={answer}
             columns={columns}
             showsAll={columns.every((name) => name === 'key')}
-            current={hit._id}
+            current={placeOf(hit)}
           />
         </div>
       )}

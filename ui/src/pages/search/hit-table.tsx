@@ -2,7 +2,7 @@ import { Button, Timestamp } from '../../components/index.ts';
 import { href } from '../../navigation.ts';
 import { contentOf, fragmentsOf, type HitField, hasLongTexts, markedText } from './hit-fields.ts';
 import { MARK } from './marked-text.ts';
-import type { Hit } from './use-search.ts';
+import { type Hit, placeOf } from './use-search.ts';
 
 /** Fields of one hit in the last column. */
 const OTHERS_MAX = 12;
@@ -48,7 +48,7 @@ export function HitTable({ hits, columns, showsAll, current, onAround }: HitTabl
         </thead>
         <tbody>
           {rows.map(({ hit, others }) => (
-            <tr key={hit._id} aria-current={hit._id === current || undefined}>
+            <tr key={placeOf(hit)} aria-current={placeOf(hit) === current || undefined}>
               <RecordCell hit={hit} onAround={onAround} />
               {columns.map((name, at) => {
                 const field = contentOf(hit).fields.get(name);
@@ -84,7 +84,7 @@ export function HitTable({ hits, columns, showsAll, current, onAround }: HitTabl
 }
 
 function RecordCell({ hit, onAround }: { hit: Hit } & Pick<HitTableProps, 'onAround'>) {
-  const [, partition = '', offset = ''] = /-(\d+)-(\d+)$/.exec(hit._id) ?? [];
+  const [, partition = '', offset = ''] = /-(\d+)-(\d+)$/.exec(placeOf(hit)) ?? [];
   return (
     <td class="place">
       <a href={href(['topics', hit._index], { partition, offset })}>

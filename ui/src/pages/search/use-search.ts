@@ -5,11 +5,15 @@ import { requestLines, withQuery } from '../../request.ts';
 
 export interface Hit {
   readonly _index: string;
-  readonly _id: string;
   /** JSON text: numbers keep all their digits. */
   readonly _source: string;
   readonly highlight?: Readonly<Record<string, readonly string[]>>;
   readonly sort: readonly unknown[];
+}
+
+/** `topic-partition-offset`. Unlike `_id`, no document can choose it. */
+export function placeOf({ sort }: Hit): string {
+  return String(sort.at(-1));
 }
 
 export interface Bucket {
