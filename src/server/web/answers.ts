@@ -22,7 +22,7 @@ export interface WebSources {
   /** Why the node does not serve clients, in a sentence; undefined if it does. */
   readonly notReady: () => string | undefined;
   readonly admin: Pick<ClusterAdmin, 'status'>;
-  readonly nodes: Pick<ClusterQuestions, 'all' | 'ownLoops' | 'ask' | 'isOwn'>;
+  readonly nodes: Pick<ClusterQuestions, 'all' | 'ownLoops' | 'ask' | 'isOwn' | 'nodeOf'>;
   readonly searchable: Pick<SearchableTopics, 'vectorTopics' | 'vectorTroubles'>;
   readonly logs: Pick<LogManager, 'logs'>;
   readonly metadata: Pick<MetadataView, 'topic' | 'topics' | 'featureLevelsKnown' | 'dynamicConfigs'>;
@@ -40,6 +40,21 @@ function closedTopics(metadata: Pick<MetadataView, 'topic' | 'topics' | 'dynamic
     ...metadata.topics().flatMap(({ name, configs }) => (isRestoring(configs) ? { topic: name } : [])),
     ...reservedNames(metadata).flatMap((topic) => (metadata.topic(topic) ? [] : { topic, isReserved: true })),
   ];
+}
+
+function fileAnswers(nodes: WebSources['nodes']): Pick<WebAnswers, 'leaderParts' | 'partChunk' | 'vectorChunk'> {
+  return {
+    async leaderParts({ leaderId, topic, partition, folder }) {
+      const nodeId = nodes.nodeOf(leaderId);
+      const [log, files] = await Promise.all([
+        nodes.ask(leaderId, 'copyableRevision', { topic, partition }),
+        nodes.ask(nodeId, 'partFiles', folder),
+      ]);
+      return log?.answer == null || files === undefined ? null : { nodeId, revision: log.answer, names: files.answer };
+    },
+    vectorChunk: async ({ nodeId, ...chunk }) => (await nodes.ask(nodeId, 'vectorChunk', chunk))?.answer ?? null,
+    partChunk: async ({ nodeId, ...chunk }) => (await nodes.ask(nodeId, 'partChunk', chunk))?.answer ?? null,
+  };
 }
 
 /** Creates the handlers for the requests of the web process. */
@@ -78,6 +93,7 @@ export function webAnswers({
     shareDeliveries: async (group) => (await nodes.all('shareDeliveries', group)).flatMap(({ answer }) => answer),
     copyStates: async (topic) => (await nodes.all('copyStates', topic)).flatMap(({ answer }) => answer),
     searchable: (topic) => ownSearchable(topic, metadata, nodes),
+    ...fileAnswers(nodes),
     analyzer: (topic) => analyzerName(metadata.topic(topic)?.configs ?? new Map()),
     timeFields: (topic) => timeFieldsOf(metadata.topic(topic)?.configs ?? new Map()),
     unsearchableTopics: (topics) =>
@@ -98,7 +114,6 @@ export function webAnswers({
         nodeId,
         isOwn: nodes.isOwn(nodeId),
       })),
-    vectorChunk: async ({ nodeId, ...chunk }) => (await nodes.ask(nodeId, 'vectorChunk', chunk))?.answer ?? null,
     vectorReport: (troubles) => {
       searchable.vectorTroubles = troubles;
       return null;

@@ -4,14 +4,14 @@ import type { GroupCoordinator } from '../../coordinator/index.ts';
 import type { LogManager } from '../../log/index.ts';
 import { type Metadata, ownerOf } from '../../metadata/index.ts';
 import type { Transport } from '../../transport/index.ts';
-import type { LagSample, NodeQuestions, VectorChunk } from '../../web/api/index.ts';
+import { type FileChunk, indexFolder, type LagSample, type NodeQuestions, vectorsFolder } from '../../web/api/index.ts';
 import { clientsPage } from '../metrics/client-pages.ts';
 import type { FlushRequest } from '../node/iceberg-flush.ts';
 import type { IcebergTables } from '../node/iceberg-tables.ts';
 import type { Tiering } from '../node/tiering.ts';
 import type { RunnerChoice } from '../queries/runner-choice.ts';
+import { DerivedFiles } from './derived-files.ts';
 import type { SearchableTopics } from './searchable-topics.ts';
-import { vectorChunk, vectorFiles } from './vector-files.ts';
 
 const METHOD = 'console-question';
 const TIMEOUT_MS = 2_000;
@@ -22,7 +22,7 @@ export interface QuestionSources {
   readonly broker: Pick<Broker, 'connections' | 'shareDeliveries' | 'telemetry'>;
   readonly groups: Pick<GroupCoordinator, 'commitTimes' | 'emptiedGroups' | 'joins'>;
   readonly lagSamples: (group: string) => readonly LagSample[];
-  readonly searchable: Pick<SearchableTopics, 'list' | 'led' | 'vectorTopics' | 'vectorTroubles'>;
+  readonly searchable: Pick<SearchableTopics, 'describe' | 'list' | 'led' | 'vectorTopics' | 'vectorTroubles'>;
   readonly tiering: Pick<Tiering, 'copyStates'> | undefined;
   readonly iceberg: Pick<IcebergTables, 'reports' | 'flush'>;
   readonly runner: Pick<RunnerChoice, 'isRunning' | 'reports'>;
@@ -35,6 +35,8 @@ export interface QuestionSources {
 /** What each node knows of its own clients, and of the groups and partitions that it manages. */
 function nodeAnswers(sources: QuestionSources) {
   const { broker, groups, lagSamples, searchable, tiering, iceberg, logs, dataDir, clock } = sources;
+  const vectors = new DerivedFiles(dataDir && vectorsFolder(dataDir));
+  const parts = new DerivedFiles(dataDir && indexFolder(dataDir));
   return {
     commitTimes: (group: string) => groups.commitTimes(group),
     groupJoins: (group: string) => groups.joins.of(group),
@@ -51,10 +53,16 @@ function nodeAnswers(sources: QuestionSources) {
     copyStates: async (topic: string) => (await tiering?.copyStates(topic)) ?? [],
     searchable: (topic: string | null) => searchable.list(topic),
     vectorPeer: async ({ topic, folder }: NodeQuestions['vectorPeers']['parameter']) => {
-      const files = await vectorFiles(dataDir, folder);
+      const files = await vectors.names(folder);
       return { led: searchable.led(topic), model: searchable.vectorTopics(topic)[0]?.source?.model ?? null, files };
     },
-    vectorChunk: (chunk: VectorChunk) => vectorChunk(dataDir, chunk),
+    vectorChunk: (chunk: FileChunk) => vectors.chunk(chunk),
+    partFiles: (folder: string) => parts.names(folder),
+    partChunk: (chunk: FileChunk) => parts.chunk(chunk),
+    copyableRevision: ({ topic, partition }: { readonly topic: string; readonly partition: number }) => {
+      const own = searchable.describe(topic, partition);
+      return own?.isCompacted === false ? own.revision : null;
+    },
     vectorTroubles: (_: null) => searchable.vectorTroubles,
     icebergReports: (_: null) => [...iceberg.reports.values()],
     icebergFlush: (request: FlushRequest) => iceberg.flush(request),
@@ -109,7 +117,12 @@ export class ClusterQuestions {
 
   /** Whether an event loop belongs to this node. */
   isOwn(nodeId: number): boolean {
-    return ownerOf(this.#metadata.state.members.get(nodeId) ?? { nodeId }) === this.#nodeId;
+    return this.nodeOf(nodeId) === this.#nodeId;
+  }
+
+  /** The node to which an event loop belongs. */
+  nodeOf(nodeId: number): number {
+    return ownerOf(this.#metadata.state.members.get(nodeId) ?? { nodeId });
   }
 
   async #askEach<Name extends keyof Answers>(

@@ -18,6 +18,7 @@ export async function ownSearchable(
     new Map((await nodes.ask(nodeId, 'searchable', topic))?.answer.map((each) => [nameOf(each), each]));
   const withLeader = async (each: SearchablePartition): Promise<SearchablePartition> => {
     const leaderId = metadata.topic(each.topic)?.partitions[each.partition]?.leaderId ?? -1;
+    if (topic === null && !each.isCompacted && leaderId >= 0 && !nodes.isOwn(leaderId)) return { ...each, leaderId };
     // The indexer needs the leader to learn of compactions, and a query to rule them out.
     if (nodes.isOwn(leaderId) || each.isCompacted !== (topic === null)) return each;
     if (leaderId >= 0 && !answers.has(leaderId)) answers.set(leaderId, askNode(leaderId));

@@ -51,9 +51,7 @@ export class SearchableTopics {
     return this.#indexedNames()
       .filter((name) => topic === null || name === topic)
       .flatMap((name) =>
-        (this.#metadata.topic(name)?.partitions ?? []).flatMap(
-          ({ partition }) => this.#describe(name, partition) ?? [],
-        ),
+        (this.#metadata.topic(name)?.partitions ?? []).flatMap(({ partition }) => this.describe(name, partition) ?? []),
       );
   }
 
@@ -78,7 +76,7 @@ export class SearchableTopics {
     return this.#names;
   }
 
-  #describe(topic: string, index: number): SearchablePartition | undefined {
+  describe(topic: string, index: number): SearchablePartition | undefined {
     const partition = this.#partitions.get(topic, index);
     if (partition === undefined || partition.status.failure !== undefined) return undefined;
     const { topicId, settings, status } = partition;

@@ -45,4 +45,4 @@ export type { BrowserSession, RemoteUser, SessionQuestions, SignedInUser, WebUse
 export type { SetupQuestions, TopicTimes } from './setups.ts';
 export { Slots } from './slots.ts';
 export type { ValidatorHost, ValidatorMethods, ValidatorStart } from './validator-messages.ts';
-export { type VectorChunk, type VectorPeer, type VectorTopic, vectorsFolder } from './vectors.ts';
+export { type FileChunk, type VectorPeer, type VectorTopic, vectorsFolder } from './vectors.ts';

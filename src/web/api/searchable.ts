@@ -32,6 +32,8 @@ export interface SearchablePartition {
   /** False if compaction elsewhere can remove records without a change of `revision`: each node compacts by itself. */
   readonly isExact: boolean;
   readonly isCompacted: boolean;
+  /** For the indexer: the leader on another node, whose parts it may copy. Each node compacts by itself, so compacted partitions have none. */
+  readonly leaderId?: number;
   /** The setting `document.ids`. */
   readonly hasIds?: boolean;
   /** The offsets that consumers can read, if the leader has told them and no transaction is open. Saves ListOffsets. */

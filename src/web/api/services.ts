@@ -89,6 +89,17 @@ export interface NodeQuestions
   };
   /** The partitions that this node must index: those of a topic, or all. */
   readonly searchable: { readonly parameter: string | null; readonly answer: readonly SearchablePartition[] };
+  /** The files in a partition's folder on its leader's node, and the revision of its log. Null if it has none to copy. */
+  readonly leaderParts: {
+    readonly parameter: {
+      readonly leaderId: number;
+      readonly topic: string;
+      readonly partition: number;
+      readonly folder: string;
+    };
+    readonly answer: { readonly nodeId: number; readonly revision: string; readonly names: readonly string[] } | null;
+  };
+  readonly partChunk: VectorQuestions['vectorChunk'];
   /** Sends a read-only Kafka request to a node, with this node's permissions. Returns the response in Base64. */
   readonly relay: {
     readonly parameter: {

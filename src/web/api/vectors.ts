@@ -27,8 +27,8 @@ export interface VectorPeer {
   readonly files: readonly string[];
 }
 
-/** A file of vectors: `folder` is in `vectorsFolder`. */
-export interface VectorChunk {
+/** A file of vectors or a part: `folder` is in `vectorsFolder` or in `indexFolder`. */
+export interface FileChunk {
   readonly folder: string;
   readonly name: string;
   /** The position from which it is read. */
@@ -45,7 +45,7 @@ export interface VectorQuestions {
   };
   /** Some bytes in Base64; empty at the end of the file. Null if the node does not respond, or lacks the file. */
   readonly vectorChunk: {
-    readonly parameter: VectorChunk & { readonly nodeId: number };
+    readonly parameter: FileChunk & { readonly nodeId: number };
     readonly answer: string | null;
   };
   /** Replaces the troubles of this node. */

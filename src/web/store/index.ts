@@ -19,6 +19,7 @@ export {
 export { TextTable } from './columns/text-table.ts';
 export { grown, Texts } from './columns/texts.ts';
 export { DiskBudget } from './follower/disk-budget.ts';
+export { fileChunks } from './follower/file-chunks.ts';
 export { type LogPiece, type LogSource, logRecords, ownNetwork } from './follower/log-records.ts';
 export type { HostMethods } from './follower/messages.ts';
 export { findMarks, knownIds } from './marks/marker.ts';

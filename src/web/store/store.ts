@@ -6,6 +6,7 @@ import { memoryPlan } from '../../config/index.ts';
 import { schemaMethods } from '../../schemas/index.ts';
 import { hasIndexes, indexFolder, type SearchablePartition, type WebHost } from '../api/index.ts';
 import { DiskBudget } from './follower/disk-budget.ts';
+import type { LeaderTools } from './follower/leader-parts.ts';
 import type { FromThread, HostMethods, IndexerSetup, PartitionState, ToIndexer } from './follower/messages.ts';
 import type { MarksMethods, MarksSetup } from './marks/messages.ts';
 import { LINK_FOLDER, MARKS_FOLDER, namesIn } from './parts/names.ts';
@@ -38,7 +39,7 @@ export interface Follower {
   poll(): Promise<void>;
 }
 
-/** The store of this node, with parts for each partition that has a replica here. Every node makes its own. */
+/** The store of this node, with parts for each partition that has a replica here. Followers copy those of the leader. */
 export class Store {
   /** For hard links to the parts that SQL queries are reading. */
   readonly linkFolder: string | undefined;
@@ -69,7 +70,10 @@ export class Store {
     this.#timer = setTimeout(() => void this.#poll(), 0).unref();
     if (facts.dataDir === null) return;
     this.#setup = { facts, folder: indexFolder(facts.dataDir), partRows, figures: this.budget.figures };
-    this.#indexer = this.newThread('web/store/follower/indexer', this.#setup);
+    this.#indexer = this.newThread('web/store/follower/indexer', this.#setup, {
+      leaderParts: (which) => host.ownNode.ask('leaderParts', which),
+      partChunk: (chunk) => host.ownNode.ask('partChunk', chunk),
+    } satisfies LeaderTools);
     this.linkFolder = join(this.#setup.folder, LINK_FOLDER);
     try {
       // A crash may have left links, which keep deleted records on the disk.

@@ -2,7 +2,7 @@
 // a partition writes new ones, and only when it has all that exist, so a vector is made once.
 import { basename } from 'node:path';
 import type { LocalNode, NodeQuestions, SearchablePartition, VectorTopic } from '../api/index.ts';
-import { DamagedStoreError, hasDiverged, type LogSource, logRecords, restOf } from '../store/index.ts';
+import { DamagedStoreError, fileChunks, hasDiverged, type LogSource, logRecords, restOf } from '../store/index.ts';
 import { covering, type NamedFile, parseNames } from './file-names.ts';
 import { weightOf } from './new-vectors.ts';
 import type { VectorRows } from './vector-file.ts';
@@ -127,18 +127,9 @@ export class TopicFiles {
     const gone = new Error(
       `node ${nodeId} does not send vectors/${folder}/${file.name}: see whether it can read that file`,
     );
-    async function* chunks(): AsyncGenerator<Buffer, void> {
-      for (let at = 0; ;) {
-        const text = await ask('vectorChunk', { nodeId, folder, name: file.name, at });
-        if (text === null) throw gone;
-        if (text === '') return;
-        const chunk = Buffer.from(text, 'base64');
-        at += chunk.length;
-        yield chunk;
-      }
-    }
+    const chunks = fileChunks((at) => ask('vectorChunk', { nodeId, folder, name: file.name, at }), gone);
     try {
-      await this.#folder.add(file, chunks());
+      await this.#folder.add(file, chunks);
       this.#misses.delete(file.partition);
     } catch (error) {
       this.#misses.set(file.partition, misses + 1);

@@ -343,3 +343,39 @@ test('an evicted part is scanned, stays evicted across a restart, and is built a
   await log.catchUp(again);
   assert.deepEqual(await found(), [60, 0]);
 });
+
+test("a follower copies the leader's parts without reading the log, and builds what the leader has damaged", async (t) => {
+  const [leader, own] = [await indexed(t), await indexed(t)];
+  own.index.delete();
+  own.log.leader = {
+    leaderParts: async () => ({ nodeId: 2, revision: '', names: readdirSync(leader.folder) }),
+    partChunk: async ({ name, at }) => readFileSync(join(leader.folder, name)).toString('base64', at, at + 500),
+  };
+  own.log.facts = { leaderId: 2, revision: '12.34' };
+  own.log.known = 0;
+  const index = own.log.open();
+  const follow = async () => {
+    index.update(own.log.partition);
+    while (await index.follow(new AbortController().signal, 'unused'));
+  };
+  await follow();
+  assert.deepEqual(await own.found({ match: { text: 'word7' } }), [1, 0]);
+  for (let round = 0; round < 20; round++) {
+    for (const each of [leader, own]) each.append(50);
+    await follow();
+    assert.equal((await own.found())[1], 50);
+    await leader.log.catchUp(leader.index);
+    await follow();
+  }
+  const ranges = (folder: string) => partsIn(folder).map(({ first, next }) => [first, next]);
+  assert.deepEqual([ranges(own.folder), await own.found()], [ranges(leader.folder), [1_050, 0]]);
+  assert.ok(ranges(own.folder).length < 10);
+  for (const each of [leader, own]) each.append(50);
+  await leader.log.catchUp(leader.index);
+  const { path } = partsIn(leader.folder).at(-1)!;
+  chmodSync(path, 0o600);
+  truncateSync(path, 40);
+  own.log.known = Number.POSITIVE_INFINITY;
+  await follow();
+  assert.deepEqual(await own.found(), [1_100, 0]);
+});

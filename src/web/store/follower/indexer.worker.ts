@@ -11,9 +11,10 @@ import { remoteSchemas } from '../../../schemas/index.ts';
 import type { SearchablePartition } from '../../api/index.ts';
 import { LINK_FOLDER, MARKS_FOLDER, namesIn } from '../parts/names.ts';
 import { DiskBudget, type Room } from './disk-budget.ts';
+import type { LeaderTools } from './leader-parts.ts';
 import { ownNetwork } from './log-records.ts';
 import type { FromThread, HostMethods, IndexerSetup, ToIndexer } from './messages.ts';
-import { PartitionIndex } from './partition-index.ts';
+import { type IndexTools, PartitionIndex } from './partition-index.ts';
 
 /** A partition that is not listed for this long has left this node, or no longer needs an index. */
 const FORGET_MS = 60_000;
@@ -35,9 +36,11 @@ interface Followed {
 
 const { folder, facts, partRows, figures } = workerData as IndexerSetup;
 const budget = new DiskBudget(figures);
-const channel = new Channel<HostMethods>(tell);
+const channel = new Channel<HostMethods & LeaderTools>(tell);
 const network = ownNetwork(facts, 'chronik-search', (request) => channel.call('relay', request));
-const tools = {
+const tools: IndexTools = {
+  leaderParts: (which) => channel.call('leaderParts', which),
+  partChunk: (chunk) => channel.call('partChunk', chunk),
   network,
   fetcher: new Fetcher(network),
   decoder: new Decoder(remoteSchemas(channel), { followsCurrentSchema: true }),

@@ -8,6 +8,7 @@ import { createdMs, epochAt, hasDiverged } from '../parts/names.ts';
 import { BYTES_MAX, type KnownPart, noteSchema, PartList } from '../parts/part-list.ts';
 import { restOf } from '../parts/usable-parts.ts';
 import { RecordRows } from '../rows/record-rows.ts';
+import { LeaderParts, type LeaderTools } from './leader-parts.ts';
 import { type LogSource, logRecords } from './log-records.ts';
 import type { PartitionState } from './messages.ts';
 
@@ -32,7 +33,7 @@ const IDLE_MS = 2_000;
 /** Interval for noticing files that were deleted by hand. */
 const CHECK_MS = 2_000;
 
-export interface IndexTools extends LogSource {
+export interface IndexTools extends LogSource, LeaderTools {
   readonly decoder: Decoder;
   /** Maximum number of records in a part. */
   readonly partRows: number;
@@ -47,6 +48,7 @@ export class PartitionIndex {
   readonly #folder: string;
   readonly #tools: IndexTools;
   readonly #parts: PartList;
+  readonly #leader: LeaderParts;
   /** Since when each part has been due to be built again. */
   readonly #dueSince = new WeakMap<KnownPart, number>();
   /** The end of each batch that cannot be decoded, by its first offset. Queries scan and name it. */
@@ -63,6 +65,7 @@ export class PartitionIndex {
     this.#partition = partition;
     this.#tools = tools;
     this.#parts = new PartList(folder, tools.partRows, tools.onDamage);
+    this.#leader = new LeaderParts(folder, this.#parts, tools);
     this.update(partition);
   }
 
@@ -107,7 +110,14 @@ export class PartitionIndex {
   /** Does one step of that work. Returns false if the log cannot be read yet. */
   async follow(signal: AbortSignal, use: keyof typeof PACE_MS = 'queried'): Promise<boolean> {
     this.#tools.decoder.expireSchemas();
-    const [gaps, startMs] = [this.#gaps(), performance.now()];
+    const [all, startMs, end] = [this.#gaps(), performance.now(), this.#partition.to];
+    if (await this.#leader.copySome(this.#partition, all)) {
+      this.#addedMs = performance.now();
+      return true;
+    }
+    // The leader's pace is too slow for queries here.
+    const overdue = this.#leader.overdue(all, end);
+    const gaps = all.filter((gap) => overdue.includes(gap) || (use === 'queried' && gap.to === end));
     // The newest records come first. While they wait for more, or cannot be read yet, older ones are indexed.
     const skipsNewest = gaps.length > 1 && this.#waits(gaps.at(-1), use);
     let hasAdded = false;
@@ -173,6 +183,8 @@ export class PartitionIndex {
   tidy(): boolean {
     const { from, revision } = this.#partition;
     const pace = performance.now() - this.#addedMs < IDLE_MS || this.#isGrowing ? 'busy' : 'idle';
+    // While records arrive, the leader's merges are copied.
+    if (this.#leader.isFollowed && performance.now() - this.#addedMs < 2 * PACE_MS.unused) return false;
     return this.#parts.mergeSome((part) => part.first >= from && part.revision === revision, pace);
   }
 

@@ -53,6 +53,12 @@ const listed = new LRUCache<string, { readonly names: readonly string[]; readonl
 export function partsIn(folder: string): readonly Part[] {
   const [names, known] = [namesIn(folder), listed.get(folder)];
   if (known?.names.length === names.length && known.names.every((name, at) => name === names[at])) return known.parts;
+  const parts = partsNamed(folder, names);
+  listed.set(folder, { names, parts });
+  return parts;
+}
+
+export function partsNamed(folder: string, names: readonly string[]): Part[] {
   const found: Part[] = [];
   for (const name of names) {
     const match = PART.exec(name);
@@ -61,7 +67,6 @@ export function partsIn(folder: string): readonly Part[] {
   found.sort((a, b) => a.first - b.first || b.next - a.next || (a.path < b.path ? 1 : -1));
   const parts: Part[] = [];
   for (const part of found) if (part.first >= (parts.at(-1)?.next ?? 0)) parts.push(part);
-  listed.set(folder, { names, parts });
   return parts;
 }
 

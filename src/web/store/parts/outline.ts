@@ -1,6 +1,6 @@
-import { renameSync, writeFileSync } from 'node:fs';
 import { crc32c } from '@node-rs/crc32';
 import { type Description, HEAD_BYTES, MAGIC } from './part-file.ts';
+import { writeWhole } from './part-writer.ts';
 
 /**
  * An outline is what remains of a part that has left the disk: its description, with the bounds of all columns. So a
@@ -12,6 +12,5 @@ export function writeOutline(path: string, description: Description): void {
   head.write(MAGIC);
   head.writeUInt32LE(text.length, 4);
   head.writeUInt32LE(crc32c(text), 8);
-  writeFileSync(`${path}.draft`, Buffer.concat([head, text]), { flag: 'wx', mode: 0o400 });
-  renameSync(`${path}.draft`, path);
+  writeWhole(path, [head, text]);
 }

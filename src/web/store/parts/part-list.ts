@@ -2,11 +2,12 @@ import { mkdirSync, rmSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { PRIVATE_FOLDER } from '../../../base/index.ts';
 import { shapeAt } from '../columns/shape.ts';
+import { adoptPart } from './copy.ts';
 import { mergedRows, rowsOf } from './merge.ts';
 import { namesIn, newPart, type Part, partsIn } from './names.ts';
 import { writeOutline } from './outline.ts';
 import { DamagedStoreError, type Description, describePart, type Origin, PartFile } from './part-file.ts';
-import { type Rows, writePart } from './part-writer.ts';
+import { type Rows, writePart, writeWhole } from './part-writer.ts';
 
 /** A part whose records name more schemas is not used, because each query would have to check all of them. */
 export const SCHEMAS_MAX = 1_000;
@@ -46,7 +47,7 @@ export class PartList {
   readonly #folder: string;
   readonly #rowsMax: number;
   readonly #onDamage: (path: string) => void;
-  #replaced: { readonly path: string; readonly untilMs: number }[] = [];
+  #replaced: (Part & { readonly untilMs: number })[] = [];
 
   /** Deletes all else in the folder: drafts, damaged and replaced parts, and the files of earlier releases. */
   constructor(folder: string, rowsMax: number, onDamage: (path: string) => void) {
@@ -69,13 +70,27 @@ export class PartList {
 
   /** Writes a part, in place of those that it overlaps. */
   add(origin: Origin, rows: Rows): void {
-    const part = newPart(this.#folder, origin.first, origin.next);
+    this.#add(origin, (path) => writePart(path, origin, rows));
+  }
+
+  /** The same for the bytes of another replica's part, if they fit this log. Throws DamagedStoreError. */
+  addCopy(theirs: Part, bytes: Buffer, theirRevision: string, own: Pick<Origin, 'revision' | 'analyzer'>): void {
+    if (!adoptPart(bytes, theirRevision, own)) return;
+    this.#add(theirs, (path) => writeWhole(path, [bytes]));
+    // A replaced part that reaches beyond the copy would hide it, or its neighbor.
+    const overlaps = this.#replaced.filter(({ first, next }) => first < theirs.next && next > theirs.first);
+    if (overlaps.some(({ first, next }) => first < theirs.first || next > theirs.next))
+      this.deleteReplaced(Number.POSITIVE_INFINITY);
+  }
+
+  #add(offsets: Omit<Part, 'path'>, write: (path: string) => void): void {
+    const part = newPart(this.#folder, offsets.first, offsets.next);
     // The folder may have been deleted.
     mkdirSync(this.#folder, PRIVATE_FOLDER);
-    writePart(part.path, origin, rows);
+    write(part.path);
     const isReplaced = ({ first, next }: Part): boolean => first < part.next && next > part.first;
-    for (const { path } of this.all.filter(isReplaced))
-      this.#replaced.push({ path, untilMs: performance.now() + REPLACED_MS });
+    for (const old of this.all.filter(isReplaced))
+      this.#replaced.push({ ...old, untilMs: performance.now() + REPLACED_MS });
     this.all = [...this.all.filter((each) => !isReplaced(each)), this.#known(part)].sort((a, b) => a.first - b.first);
   }
 

@@ -25,6 +25,8 @@ type Metadata = Parameters<typeof writeMetadata>[1];
 type SchemaElement = Metadata['schema'][number];
 
 const DRAFT_SUFFIX = '.draft';
+/** A replica writes its own revision into a copy, whose columns have to stay where they are. */
+const REVISION_ROOM = 24;
 /** The top-level fields whose strings have words. */
 const SEARCHED: readonly Path[number][] = ['key', 'value', 'headers', '_key_word', REST];
 
@@ -42,15 +44,20 @@ export function writePart(path: string, origin: Origin, rows: Rows): void {
   const { rowCount, bytes, undecoded } = rows;
   const layout = new Layout(rows, new Analyzer(origin.analyzer));
   const description: Description = { format: FORMAT, ...origin, rowCount, bytes, undecoded, ...layout.result };
-  const text = Buffer.from(JSON.stringify(description));
+  const text = Buffer.from(JSON.stringify(description) + ' '.repeat(REVISION_ROOM));
   const footer = layout.footer(HEAD_BYTES + text.length);
   const head = Buffer.alloc(HEAD_BYTES);
   head.write(MAGIC);
   for (const [at, number] of [text.length, crc32c(text), crc32c(footer)].entries())
     head.writeUInt32LE(number, 4 + 4 * at);
+  writeWhole(path, [head, text, ...layout.pieces, footer]);
+}
+
+/** The file appears only when it is complete. */
+export function writeWhole(path: string, pieces: readonly Uint8Array[]): void {
   const draft = path + DRAFT_SUFFIX;
   try {
-    writeAll(draft, [head, text, ...layout.pieces, footer]);
+    writeAll(draft, pieces);
     renameSync(draft, path);
   } catch (error) {
     rmSync(draft, { force: true });

@@ -5,6 +5,7 @@ import { type Document, type Place, toDocument } from '../../../../src/web/searc
 import { searchIndexes } from '../../../../src/web/search/index/index-search.ts';
 import type { SearchTask } from '../../../../src/web/search/request/task.ts';
 import { TableCache } from '../../../../src/web/search/table/table-cache.ts';
+import type { LeaderTools } from '../../../../src/web/store/follower/leader-parts.ts';
 import { PartitionIndex } from '../../../../src/web/store/follower/partition-index.ts';
 import type { StoredPartition } from '../../../../src/web/store/index.ts';
 
@@ -18,6 +19,8 @@ export class MemoryLog {
   known = Number.POSITIVE_INFINITY;
   /** The offset of a batch whose records cannot be decoded. */
   unreadable = -1;
+  /** Where the parts of `facts.leaderId` come from. */
+  leader: LeaderTools = { leaderParts: async () => null, partChunk: async () => null };
   /** Replaces what the server would say. */
   facts: Partial<StoredPartition> = {};
   /** Parts that the indexer or a search has found damaged. */
@@ -61,6 +64,7 @@ export class MemoryLog {
       fetcher: { read },
       decoder: new Decoder(NO_SCHEMAS),
       partRows,
+      ...this.leader,
       onDamage,
     };
     return new PartitionIndex(this.#folder, this.partition, tools);
