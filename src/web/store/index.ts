@@ -1,5 +1,5 @@
 // What is derived from the logs of searchable topics: see docs/internals/store.md.
-export { type Column, firstNumbers } from './columns/column.ts';
+export { type Column, firstNumbers, type Placement } from './columns/column.ts';
 export { lookedUp } from './columns/dictionary.ts';
 export type { Chunk } from './columns/pages.ts';
 export {
@@ -18,6 +18,7 @@ export {
 } from './columns/shape.ts';
 export { TextTable } from './columns/text-table.ts';
 export { grown, Texts } from './columns/texts.ts';
+export { ZONE, type Zones, zonesOf } from './columns/zones.ts';
 export { DiskBudget } from './follower/disk-budget.ts';
 export { fileChunks } from './follower/file-chunks.ts';
 export { type LogPiece, type LogSource, logRecords, ownNetwork } from './follower/log-records.ts';
@@ -37,5 +38,18 @@ export {
 } from './parts/usable-parts.ts';
 export { BROKEN_JSON, headersJson, OPAQUE, whyUndecoded } from './rows/record-texts.ts';
 export { type Follower, type IndexStatus, type Store, type StoreThread, sharedStore } from './store.ts';
-export { type Found, MANY } from './words/lists.ts';
-export { Words, type WordTest } from './words/words-reader.ts';
+export type { TermPattern } from './terms/automaton.ts';
+export type { Frequencies, Postings } from './terms/postings.ts';
+export { type Phrase, Terms } from './terms/terms.ts';
+export {
+  allTexts,
+  bothSets,
+  eitherSet,
+  NO_TEXTS,
+  newTextSet,
+  setWithout,
+  sizeOfSet,
+  type TextSet,
+  textSetOf,
+  textsInSet,
+} from './terms/text-sets.ts';

@@ -1,7 +1,7 @@
 import { stemmer } from 'stemmer';
 
 /** Precedes a stop word. No other word contains this character. */
-const STOP_MARK = '\u00b6';
+export const STOP_MARK = '\u00b6';
 /** Those of Elasticsearch's english analyzer. */
 const STOP_WORDS: ReadonlySet<string> = new Set(
   'a an and are as at be but by for if in into is it no not of on or such that the their then there these they this to was will with'.split(

@@ -8,13 +8,14 @@ export { DOCUMENT_HEADER, headersOf, ID_HEADER, NO_HEADERS } from './headers.ts'
 export { keyText, keyWord, sortedJson } from './key-text.ts';
 export {
   askedValueWord,
-  COLOUR_MARK,
   compareScalars,
   compareTexts,
   DATE_MARK,
   dateOf,
   eachLeaf,
+  IRREGULAR_MARK,
   isLeaf,
+  isMarkCode,
   isText,
   type Leaf,
   mayBeDate,
@@ -26,6 +27,7 @@ export {
   valueWord,
   wordsOfLeaf,
 } from './leaves.ts';
+export { type PhraseWord, sloppyCount } from './sloppy-phrase.ts';
 export { MONTHS, NOTATIONS } from './time-notations.ts';
 export { WORD_LENGTH_MAX, type WordSpan, wordSpans, wordsOf } from './words.ts';
 export { DAY_MS, fromLocal, parseOffset, UTC, type Zone } from './zone.ts';

@@ -1,6 +1,7 @@
 import { Decimal } from '../../decoding/index.ts';
 import type { Analyzer } from './analyzer.ts';
 import { parseDate } from './dates.ts';
+import { STOP_MARK } from './english.ts';
 
 /** A single value in a document: neither a list nor an object, nor null. */
 export type Leaf = string | number | bigint | boolean | Decimal | Uint8Array;
@@ -17,8 +18,12 @@ const NO_WORDS: readonly string[] = [];
 /** In a prefilter, these stand before a number or boolean, and for a date. No word contains them. */
 export const VALUE_MARK = '\u00a4';
 export const DATE_MARK = '\u00a7';
-/** The last word of a stored text that has a colour, whose letters and digits are in no word. */
-export const COLOUR_MARK = '\u00ac';
+/**
+ * The last term of a stored text whose terms may lack some of its ASCII letters and digits, or have others: it has a colour
+ * sequence, a truncated word, a combining accent, or a letter whose lower case is ASCII.
+ */
+export const IRREGULAR_MARK = '\u00ac';
+const MARK_CODES = [VALUE_MARK, DATE_MARK, IRREGULAR_MARK, STOP_MARK].map((mark) => mark.charCodeAt(0));
 
 /** Calls `visit` for each leaf in a decoded value. Decoders limit the depth. */
 export function eachLeaf(value: unknown, visit: (leaf: Leaf) => void): void {
@@ -129,4 +134,9 @@ export function compareTexts(a: string, b: string): number {
 
 function rank(value: Scalar): number {
   return typeof value === 'string' ? 3 : typeof value === 'boolean' ? 2 : Number(Number.isNaN(value));
+}
+
+/** Whether a term with this first code point is a mark or a stop word, which no pattern matches. */
+export function isMarkCode(code: number): boolean {
+  return MARK_CODES.includes(code);
 }

@@ -78,16 +78,16 @@ test('fields beyond the limits of columns are found by their words, and aggregat
   assert.equal(await answer(terms('labels.name1100')), 'scanned');
 });
 
-test('scores over many rare fields are left to the scan', async (t) => {
+test('scores over many rare fields come from the store too', async (t) => {
   const { log } = await indexed(
     t,
     Array.from({ length: 600 }, (_, at) => ({ [`name${at % 300}`]: 'fox' })),
   );
   const covered = async (sort: string[]) => (await log.search({ query: { match: { '*': 'fox' } }, sort })).records;
-  assert.deepEqual([await covered([]), await covered(['_score'])], [600, 0]);
+  assert.deepEqual([await covered([]), await covered(['_score'])], [600, 600]);
 });
 
-/** Flips a bit of the column `id`, counted from its start or from that of its words. */
+/** Flips a bit of the column `id`, counted from its start or from that of its terms. */
 const flipped = (place: (chunk: Required<Chunk>) => number) => (path: string) => {
   const bytes = readFileSync(path);
   const chunk = shapeAt(describePart(path).shape, ['value', 'id'])!.columns.string as Required<Chunk>;
@@ -100,8 +100,8 @@ const DAMAGE = {
   'is cut off': (path: string) => truncateSync(path, 5_000),
   'is something else': (path: string) => writeFileSync(path, 'x'.repeat(50_000)),
   'has a flipped bit in a column': flipped(({ at }) => at + 100),
-  'has a flipped bit in the index of its words': flipped(({ words }) => words.at + 9),
-  'has a flipped bit in its words': flipped(({ words }) => words.at + words.length + 9),
+  'has a flipped bit in the index of its terms': flipped(({ terms }) => terms.at + 9),
+  'has a flipped bit in its terms': flipped(({ terms }) => terms.at + terms.length + 9),
 };
 
 for (const [title, damage] of Object.entries(DAMAGE))

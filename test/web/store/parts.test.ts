@@ -13,8 +13,8 @@ import {
   type Path,
   type Shape,
   shapeAt,
+  Terms,
   Texts,
-  Words,
 } from '../../../src/web/store/index.ts';
 import { mergedRows, rowsOf } from '../../../src/web/store/parts/merge.ts';
 import { describePart } from '../../../src/web/store/parts/part-file.ts';
@@ -153,7 +153,9 @@ test('any flipped byte is noticed', () => {
       for (const [, { columns }] of eachShape(file.description.shape))
         for (const chunk of Object.values(columns)) {
           file.bytesOf(chunk);
-          if (chunk.words) new Words(chunk, (section) => file.bytesOf(section)).find([''], true);
+          if (chunk.placement) file.bytesOf(chunk.placement);
+          if (chunk.terms)
+            new Terms(chunk, { read: (section) => file.bytesOf(section), reserve() {}, tick() {} }).each('', () => {});
         }
       file.check([]);
     };

@@ -4,7 +4,7 @@ import type { Rows } from '../table/rows.ts';
 import type { Table } from '../table/table.ts';
 import type { Entries } from './entries.ts';
 
-/** Fewer rows are added as documents, because work on a column has a fixed cost. */
+/** Within a bucket, fewer rows are added as documents, because work on a column has a fixed cost. */
 const BULK_ROWS = 12;
 
 /**
@@ -108,7 +108,8 @@ export class Aggregations {
 
   addRows(states: readonly unknown[], table: Table, rows: Rows): void {
     for (const [at, [, { add, addRows }]] of this.#all.entries()) {
-      if (rows.length >= BULK_ROWS && addRows?.(states[at], table, rows) === true) continue;
+      if (rows.length >= (this.#entries === undefined ? BULK_ROWS : 1) && addRows?.(states[at], table, rows) === true)
+        continue;
       for (const row of rows) add(states[at], table.document(row));
     }
   }

@@ -102,7 +102,7 @@ function numericMetric(source: ValueSource, finish: (stats: Stats) => JsonObject
       for (const vector of vectors ?? []) {
         const own = (source.field.isKeyword ? undefined : vector.times) ?? vector;
         const { positions } = own.valuesIn(rows);
-        if (own.hasNumbers) addNumbers(stats, cached(own.numbers), positions);
+        if (own.hasNumbers) addNumbers(stats, cached(own.numbersAt(positions)), positions);
         else for (const at of positions) addLeaf(stats, own.leaf(at));
         if (own !== vector && positions.length > 0) stats.hasDates = true;
       }

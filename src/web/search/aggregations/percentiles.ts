@@ -47,14 +47,14 @@ export function percentiles(options: Options, source: ValueSource, entries: Entr
       const vectors = source.vectors(table);
       for (const vector of vectors ?? []) {
         const { positions } = vector.valuesIn(rows);
-        const { codes, values } = vector.column;
-        if (vector.hasNumbers && codes !== undefined && positions.length > CODES_FROM * values.length) {
-          addCounted(state, values as Numbers, countCodes(positions, codes, values.length));
+        const { codes, distinctCount } = vector;
+        if (vector.hasNumbers && codes !== undefined && positions.length > CODES_FROM * distinctCount) {
+          addCounted(state, vector.column.values as Numbers, countCodes(positions, codes, distinctCount));
           makeRoom(state);
-        } else
-          for (const at of positions)
-            if (vector.hasNumbers) add(state, vector.numbers[at]);
-            else addLeaf(state, vector.leaf(at));
+        } else if (vector.hasNumbers) {
+          const numbers = vector.numbersAt(positions);
+          for (let at = 0; at < positions.length; at++) add(state, numbers[positions[at]!]);
+        } else for (const at of positions) addLeaf(state, vector.leaf(at));
       }
       return vectors !== undefined;
     },

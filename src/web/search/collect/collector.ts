@@ -1,15 +1,17 @@
 import { toJson } from '../../../decoding/index.ts';
 import { NO_OFFSETS, offsetTest } from '../../store/index.ts';
-import { type Document, kept as keptDocument, type Place, placeOf } from '../document/document.ts';
+import { type Document, kept as keptDocument, type Place } from '../document/document.ts';
 import { givenId } from '../document/field.ts';
-import { NO_MATCH } from '../query/clause.ts';
+import { ceilingOf, NO_MATCH, scoreMatches } from '../query/clause.ts';
 import { SearchError } from '../request/search-error.ts';
 import type { SearchRequest } from '../request/search-request.ts';
-import { comparePlaces, compareRanked, compareValues, type Ranked, type SortValue } from '../request/sort.ts';
-import { NO_ROWS, type Rows } from '../table/rows.ts';
+import { comparePlaces, type Ranked } from '../request/sort.ts';
+import { firstFrom, type Rows } from '../table/rows.ts';
 import type { Table } from '../table/table.ts';
+import { Best } from './best.ts';
 import { markedRows } from './marked-rows.ts';
 import { PlaceList, type Places } from './places.ts';
+import { type Matches, rowsAbove, rowsAfter } from './ranking.ts';
 import { type UndecodedRecord, undecodedTest } from './undecoded.ts';
 
 /** Maximum characters of the hits that one thread sends to the main thread. */
@@ -116,54 +118,64 @@ export class Collector {
 
   /** Adds rows that `selectRows` has found. Their hits have only a location, and are read at the end. */
   addRows(table: Table, found: Rows): void {
-    const { aggregations, hasScores, marks } = this.#request;
+    const { aggregations, hasScores, marks, minScore, size } = this.#request;
     const rows = marks === undefined ? found : markedRows(marks, table, found);
     if (rows.length === 0) return;
-    const limits = hasScores ? this.#scoreLimits(table, rows) : undefined;
-    if (hasScores && limits === undefined) {
-      for (const row of rows) this.add(table.document(row));
-      return;
-    }
-    this.#total += rows.length;
-    this.#places?.addRows(table, rows);
-    aggregations.addRows(this.#aggregations, table, rows);
-    if (limits === undefined) this.#rankByValues(table, rows);
-    else this.#rankByScores(table, rows, limits);
+    const isRanked = !hasScores || minScore > 0 || this.couldScore(table, table.offsetOf(rows[0]!));
+    const matches = hasScores && isRanked ? this.#scored(table, rows) : { table, rows, scores: undefined };
+    this.#total += matches.rows.length;
+    this.#places?.addRows(table, matches.rows);
+    aggregations.addRows(this.#aggregations, table, matches.rows);
+    if (isRanked && size > 0) this.#rankRows(matches);
   }
 
-  #scoreLimits(table: Table, rows: Rows): Float64Array | undefined {
-    const { clause, sort, minScore, size } = this.#request;
-    const { name, isDescending } = sort.keys[0]!;
-    const needsOnlyBest = name === '_score' && isDescending && minScore === 0 && size > 0;
-    return needsOnlyBest ? clause.score.limits?.(table, rows) : undefined;
-  }
-
-  #rankByScores(table: Table, rows: Rows, limits: Float64Array): void {
+  /** False if no row of the table from this offset on can be among the best by its score. */
+  couldScore(table: Table, offset: number): boolean {
     const { clause, sort } = this.#request;
-    for (let at = 0; at < rows.length; at++) {
-      const limit = Math.fround(limits[at]!);
-      const least = (this.#best.limit ?? 0) as number;
-      if (limit < least) continue;
-      // Many lines of a log have equal scores, and then the earlier one wins.
-      if (limit === least && sort.keys.length === 1 && this.#best.endsBefore(table.source, table.offsetOf(rows[at]!)))
-        continue;
-      const document = table.document(rows[at]!);
-      const score = Math.fround(clause.score(document));
-      if (score > this.#scoreMax) this.#scoreMax = score;
-      this.#rank(document, score);
-    }
+    const { name, isDescending } = sort.keys[0]!;
+    const last = name === '_score' && isDescending ? this.#best.last() : undefined;
+    if (last === undefined) return true;
+    const ceiling = Math.fround(ceilingOf(clause, table));
+    if (ceiling !== last.score) return !(ceiling < last.score);
+    return sort.keys.length > 1 || comparePlaces(sort, { ...table.source, offset }, last) < 0;
   }
 
-  #rankByValues(table: Table, rows: Rows): void {
-    const { size, sort } = this.#request;
+  #scored(table: Table, rows: Rows): Matches {
+    const scores = new Float32Array(scoreMatches(this.#request.clause, table, rows));
+    const least = Math.fround(this.#request.minScore);
+    let most = 0;
+    for (let at = 0; at < scores.length; at++) if (scores[at]! > most) most = scores[at]!;
+    if (most >= least) this.#scoreMax = Math.max(this.#scoreMax, most);
+    if (least <= 0) return { table, rows, scores };
+    return {
+      table,
+      rows: rows.filter((_, at) => scores[at]! >= least),
+      scores: scores.filter((each) => each >= least),
+    };
+  }
+
+  #rankRows(matches: Matches): void {
+    const { table, rows, scores } = matches;
+    const { keys } = this.#request.sort;
+    const { topic, partition } = table.source;
+    const readers = keys.map(
+      (key) => key.ofRows?.(table) ?? ((row: number, score: number) => key.valueOf(table.document(row), score)),
+    );
     // Most rows are ruled out by the best of those before. Values often ascend, so the last rows come first then.
-    const { narrow, isDescending } = sort.keys[0]!;
-    for (let [left, count] = [size === 0 ? NO_ROWS : rows, FIRST_ROWS]; left.length > 0; count *= 4) {
-      const some = isDescending ? left.subarray(-count) : left.subarray(0, count);
-      left = isDescending ? left.subarray(0, -some.length) : left.subarray(count);
-      const limit = this.#best.limit ?? null;
-      for (const row of limit === null || narrow === undefined ? some : narrow(table, some, limit))
-        this.#rank(table.document(row), 0);
+    const isBackward = keys[0]!.isDescending && keys[0]!.name !== '_score';
+    for (let [left, count] = [rowsAfter(this.#request, matches), FIRST_ROWS]; left.length > 0; count *= 4) {
+      const some = isBackward ? left.subarray(-count) : left.subarray(0, count);
+      left = isBackward ? left.subarray(0, -some.length) : left.subarray(count);
+      const last = this.#best.last();
+      const contenders = last === undefined ? some : rowsAbove(this.#request, matches, some, last);
+      for (const row of isBackward ? contenders.toReversed() : contenders) {
+        table.tick();
+        const score = scores?.[firstFrom(rows, row)] ?? 0;
+        const offset = table.offsetOf(row);
+        // Only its place is known until the record is read.
+        const document = { topic, partition, offset, timestamp: 0 } as Document;
+        this.#best.add({ sort: readers.map((read) => read(row, score)), topic, partition, offset, score, document });
+      }
     }
   }
 
@@ -268,75 +280,6 @@ export function needsOnlyBest({ sort, aggregations, hasScores }: SearchRequest):
 
 export function textLength({ source, fields, highlight }: FoundHit): number {
   return (source?.length ?? 0) + (fields?.length ?? 0) + (highlight?.length ?? 0);
-}
-
-/** Keeps the best `from + size` entries, without sorting more than necessary. */
-export class Best<Entry extends Ranked> {
-  readonly #request: Pick<SearchRequest, 'sort' | 'after' | 'from' | 'size'>;
-  readonly #countMax: number;
-  #entries: Entry[] = [];
-  /** The last of the best entries, once there are enough. Anything that ranks lower is dropped at once. */
-  #limit: Entry | undefined;
-
-  constructor(request: Pick<SearchRequest, 'sort' | 'after' | 'from' | 'size'>) {
-    this.#request = request;
-    this.#countMax = request.from + request.size;
-  }
-
-  /** The first sort value that an entry needs to be among the best, as far as it is known without sorting. */
-  get limit(): SortValue | undefined {
-    return this.#limit?.sort[0];
-  }
-
-  /** Whether the last of the best entries has an earlier place than this one. */
-  endsBefore({ topic, partition }: Pick<Place, 'topic' | 'partition'>, offset: number): boolean {
-    return (
-      this.#limit !== undefined && comparePlaces(this.#request.sort, this.#limit, { topic, partition, offset }) < 0
-    );
-  }
-
-  /** `keep` is called for an entry that is among the best so far. */
-  add(entry: Entry, keep?: (entry: Entry) => Entry): void {
-    const { sort, after } = this.#request;
-    if (this.#countMax === 0) return;
-    if (this.#limit !== undefined && compareRanked(sort, this.#limit, entry) <= 0) return;
-    if (after !== undefined && !isAfter(this.#request, entry)) return;
-    this.#entries.push(keep === undefined ? entry : keep(entry));
-    if (this.#entries.length >= 2 * this.#countMax) this.#cut();
-  }
-
-  couldRank(value: number): boolean {
-    if (this.#entries.length < this.#countMax || Math.abs(value) === Number.MAX_VALUE) return true;
-    this.#cut();
-    return !this.isOutranked(value);
-  }
-
-  /** Whether a record with this first sort value cannot be among the best. Does not sort, so it may wrongly return false. */
-  isOutranked(value: number): boolean {
-    return (
-      this.#limit !== undefined && compareValues(this.#request.sort.keys.slice(0, 1), this.#limit.sort, [value]) < 0
-    );
-  }
-
-  sorted(): readonly Entry[] {
-    this.#cut();
-    return this.#entries;
-  }
-
-  #cut(): void {
-    this.#entries.sort((a, b) => compareRanked(this.#request.sort, a, b));
-    if (this.#entries.length < this.#countMax) return;
-    this.#entries.length = this.#countMax;
-    this.#limit = this.#entries.at(-1);
-  }
-}
-
-/** Without an id, hits with the same values as the last one are left out, as in Elasticsearch. */
-function isAfter({ sort, after }: Pick<SearchRequest, 'sort' | 'after'>, entry: Ranked): boolean {
-  const order = compareValues(sort.keys, after!.sort, entry.sort);
-  if (order !== 0 || after!.id === undefined) return order < 0;
-  const place = placeOf(after!.id);
-  return place !== undefined && comparePlaces(sort, place, entry) < 0;
 }
 
 /** Merges the results of several threads. */

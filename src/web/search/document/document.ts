@@ -41,6 +41,8 @@ export interface Document extends Place {
 export interface FieldNames {
   readonly name: string;
   readonly covers: NameTest;
+  /** It covers only its own name. */
+  readonly isSingle?: boolean;
 }
 
 export interface StoredLeaves {

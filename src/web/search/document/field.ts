@@ -34,6 +34,8 @@ export interface Field {
   readonly isSingle: boolean;
   /** Whether patterns match only the field's words, not whole values. */
   readonly hasOnlyWords: boolean;
+  /** Set if `leaves` has only the values that pass this test. */
+  readonly keeps?: ((leaf: Leaf) => boolean) | undefined;
   /** Whether a full field name is this field or nested in it. */
   readonly covers: NameTest;
   leaves(document: Document): readonly Leaf[];
@@ -141,7 +143,8 @@ export function singleField(name: string, isKeyword: boolean): Field {
   const all: Field['leaves'] = (document) => leavesNamed(document, name);
   const isShort = (leaf: Leaf): boolean => isText(leaf) && leaf.length <= KEYWORD_LENGTH_MAX;
   const leaves: Field['leaves'] = isKeyword ? (document) => all(document).filter(isShort) : all;
-  return { ...CONTENT, asked: name, name, isKeyword, isSingle: true, hasOnlyWords: !isKeyword, covers, leaves };
+  const keeps = isKeyword ? isShort : undefined;
+  return { ...CONTENT, asked: name, name, isKeyword, isSingle: true, hasOnlyWords: !isKeyword, keeps, covers, leaves };
 }
 
 const CONTENT = { isContent: true, isTime: false, isSingle: false, hasOnlyWords: false } as const;

@@ -76,12 +76,13 @@ class IndexSearch {
 
   /** False if a scan has to find the matches, or finds them faster. */
   #search(table: Table, { from, to }: ScanRange, isExact: boolean): boolean {
-    const { clause, needed, mayReadAll, hasScores } = this.#request;
+    const { clause, needed, mayReadAll } = this.#request;
     const all = table.rowsIn(from, to);
+    if (isExact && this.#isOutscored(table, from)) return true;
     const found = this.#reader.repeatable(() => possibleRows(clause, table, all));
     const lacksValues =
       this.#gaps.areAvoided && (mayReadAll ? [findField('*')] : needed).some((field) => table.lacks(field));
-    if (!isExact || !found.isExact || lacksValues || (hasScores && needed.some((field) => table.isSparse(field))))
+    if (!isExact || !found.isExact || lacksValues)
       return (found.rows.length < all.length || all.length === 0) && this.#addCandidates(table, found.rows);
     try {
       this.#collector.noteUndecodedRows(table, all);
@@ -103,11 +104,25 @@ class IndexSearch {
     return true;
   }
 
+  /** Whether the matches of a table need neither be counted nor ranked. */
+  #isOutscored(table: Table, from: number): boolean {
+    const { hasScores, needed } = this.#request;
+    if (!hasScores || !this.#hasCounted() || needed.some((field) => table.lacks(field))) return false;
+    if (table.source.description.undecoded.value !== undefined) return false;
+    if (this.#reader.repeatable(() => this.#collector.couldScore(table, from))) return false;
+    this.#isComplete = false;
+    return true;
+  }
+
+  #hasCounted(): boolean {
+    const { countMax, from, size, aggregations, collectsPlaces } = this.#request;
+    return aggregations.isEmpty && !collectsPlaces && this.#collector.total >= Math.max(countMax, from + size);
+  }
+
   /** `best`: the best first sort value of all records that are left. */
   #hasEnough(best: number): boolean {
-    const { countMax, from, size, aggregations, hasScores, collectsPlaces } = this.#request;
-    if (!aggregations.isEmpty || hasScores || collectsPlaces) return false;
-    if (this.#collector.total < Math.max(countMax, from + size)) return false;
+    const { size, hasScores } = this.#request;
+    if (hasScores || !this.#hasCounted()) return false;
     if (size > 0 && this.#collector.couldRank(best)) return false;
     this.#isComplete = false;
     return true;

@@ -1,9 +1,10 @@
+import type { Leaf } from '../../values/index.ts';
 import type { Document } from '../document/document.ts';
 import type { Field } from '../document/field.ts';
 import { NO_ROWS, type Rows } from '../table/rows.ts';
 import { GapError, type Table } from '../table/table.ts';
 import type { LeafTest } from '../table/vector.ts';
-import { ALL, NONE, type Prefilter } from './prefilter.ts';
+import { ALL, maybe, NONE, type Prefilter, UNKNOWN } from './prefilter.ts';
 
 /** The score of a document that does not match. Scores are 0 or more. */
 export const NO_MATCH = -1;
@@ -18,28 +19,28 @@ export interface Mark {
   readonly isWhole?: (text: string) => boolean;
 }
 
-/** For each row, a number that its score does not exceed, and at least 0. */
-export type ScoreLimits = (table: Table, rows: Rows) => Float64Array;
+/** Computes the scores of a table's rows without their documents. */
+export interface ColumnScore {
+  /** The score of each of the rows, which must all match. The caller may change the result. */
+  readonly ofRows: (table: Table, rows: Rows) => Float64Array;
+  /** `ofRows` also takes rows that do not match, and gives them {@link NO_MATCH}. */
+  readonly findsMatches?: boolean;
+  /** No row of the table has a higher score. {@link NO_MATCH} only if none matches. */
+  readonly ceiling: (table: Table) => number;
+}
 
-/** {@link NO_MATCH}, or how well the document matches. `limits` saves calling it for rows that cannot be among the best. */
-export type Score = ((document: Document) => number) & { readonly limits?: ScoreLimits | undefined };
+/** {@link NO_MATCH}, or how well the document matches. `columns` must give the same scores. */
+export type Score = ((document: Document) => number) & { readonly columns?: ColumnScore | undefined };
 
-/** Limits of a score that combines others. `combine` must round as the score does, and never fall when a part rises. */
-export function withLimits(
-  score: Score,
-  parts: readonly Score[],
-  combine: (sofar: number, part: number) => number,
-): Score {
-  if (parts.some(({ limits }) => limits === undefined)) return score;
-  const limits: ScoreLimits = (table, rows) => {
-    const all = new Float64Array(rows.length);
-    for (const part of parts) {
-      const own = part.limits!(table, rows);
-      for (let at = 0; at < all.length; at++) all[at] = combine(all[at]!, own[at]!);
-    }
-    return all;
-  };
-  return Object.assign(score, { limits });
+export function withColumns(score: (document: Document) => number, columns: ColumnScore): Score {
+  return Object.assign(score, { columns });
+}
+
+function constantScore(matches: (document: Document) => boolean, score: number): Score {
+  return withColumns((document) => (matches(document) ? score : NO_MATCH), {
+    ofRows: (_, rows) => new Float64Array(rows.length).fill(score),
+    ceiling: () => score,
+  });
 }
 
 /** A compiled query, or a part of one. */
@@ -48,16 +49,46 @@ export interface Clause {
   readonly prefilter: Prefilter;
   /** Finds the rows that `score` would accept, a column at a time. See `selectRows`. */
   readonly select?: ((table: Table, rows: Rows) => Rows) | undefined;
+  /** Set if the clause tests only the values of this field. Its prefilter can then be evaluated for each text of a column. */
+  readonly field?: Field | undefined;
   readonly marks: readonly Mark[];
   /** Returns this clause with a `minimum_should_match`. Only lists of clauses have it. */
   readonly withMinimum?: (minimum: string) => Clause;
 }
 
-export const NOTHING: Clause = { score: () => NO_MATCH, prefilter: NONE, select: () => NO_ROWS, marks: [] };
+export const NOTHING: Clause = {
+  score: constantScore(() => false, NO_MATCH),
+  prefilter: NONE,
+  select: () => NO_ROWS,
+  marks: [],
+};
 
 export function everything(score = 1): Clause {
-  const limits: ScoreLimits = (_, rows) => new Float64Array(rows.length).fill(score);
-  return { score: Object.assign(() => score, { limits }), prefilter: ALL, select: (_, rows) => rows, marks: [] };
+  return { score: constantScore(() => true, score), prefilter: ALL, select: (_, rows) => rows, marks: [] };
+}
+
+/** The scores of rows that all match. */
+export function scoreMatches({ score }: Clause, table: Table, rows: Rows): Float64Array {
+  if (rows.length === 0) return new Float64Array(0);
+  return score.columns?.ofRows(table, rows) ?? Float64Array.from(rows, (row) => score(table.document(row)));
+}
+
+/** The scores of any rows, with {@link NO_MATCH} for those that do not match. Undefined if none does. */
+export function scoreRows(clause: Clause, table: Table, rows: Rows): Float64Array | undefined {
+  table.tick(rows.length >> 6);
+  if (clause.score.columns?.findsMatches === true)
+    return ceilingOf(clause, table) === NO_MATCH ? undefined : scoreMatches(clause, table, rows);
+  const found = selectRows(clause, table, rows);
+  if (found.length === 0) return undefined;
+  const own = scoreMatches(clause, table, found);
+  if (found.length === rows.length) return own;
+  const all = new Float64Array(rows.length).fill(NO_MATCH);
+  for (let at = 0, next = 0; next < found.length; at++) if (rows[at] === found[next]) all[at] = own[next++]!;
+  return all;
+}
+
+export function ceilingOf({ score }: Clause, table: Table): number {
+  return score.columns?.ceiling(table) ?? Number.MAX_VALUE;
 }
 
 /** The rows that match. */
@@ -83,22 +114,16 @@ export function possibleRows(
 }
 
 /** Matches documents in which a value of the field passes the test, with the score 1. */
-export function leafClause(field: Field, test: LeafTest, prefilter: Prefilter, marks: readonly Mark[] = []): Clause {
-  const plain = plainClause((document) => field.leaves(document).some(test.matches), prefilter, 1, marks);
-  const select = (table: Table, rows: Rows): Rows => table.select(field, test, rows, prefilter);
-  const limits: ScoreLimits = (table, rows) => valueIn(rows, select(table, rows), 1);
-  return { ...plain, score: Object.assign(plain.score, { limits }), select };
-}
-
-/** For each row the value if it is among `some` of them, and otherwise 0. */
-function valueIn(rows: Rows, some: Rows, value: number): Float64Array {
-  const all = new Float64Array(rows.length);
-  for (let at = 0, next = 0; next < some.length; at++) {
-    if (rows[at] !== some[next]) continue;
-    all[at] = value;
-    next++;
-  }
-  return all;
+export function leafClause(field: Field, given: LeafTest, own: Prefilter, marks: readonly Mark[] = []): Clause {
+  // Columns also have the values that such a field leaves out.
+  const { keeps } = field;
+  const test = keeps === undefined ? given : { matches: (leaf: Leaf) => keeps(leaf) && given.matches(leaf) };
+  const prefilter = keeps === undefined ? own : maybe(own);
+  return {
+    ...plainClause((document) => field.leaves(document).some(given.matches), prefilter, 1, marks),
+    select: (table, rows) => table.select(field, test, rows, prefilter),
+    field: field.isContent && prefilter !== UNKNOWN ? field : undefined,
+  };
 }
 
 /** A clause whose matches all have the same score. */
@@ -108,17 +133,19 @@ export function plainClause(
   score: number,
   marks: readonly Mark[] = [],
 ): Clause {
-  return { score: (document) => (matches(document) ? score : NO_MATCH), prefilter, marks };
+  return { score: constantScore(matches, score), prefilter, marks };
 }
 
 export function boosted(clause: Clause, boost: number): Clause {
   if (boost === 1) return clause;
-  const score = (document: Document): number => {
-    const plain = clause.score(document);
-    return plain === NO_MATCH ? NO_MATCH : plain * boost;
-  };
-  const limited = withLimits(score, [clause.score], (_, part) => part * boost);
-  return { score: limited, prefilter: clause.prefilter, select: clause.select, marks: clause.marks };
+  const times = (plain: number): number => (plain === NO_MATCH ? NO_MATCH : plain * boost);
+  const score = withColumns((document) => times(clause.score(document)), {
+    ofRows: (table, rows) => scoreMatches(clause, table, rows).map(times),
+    findsMatches: clause.score.columns?.findsMatches === true,
+    ceiling: (table) => Math.min(Number.MAX_VALUE, times(ceilingOf(clause, table))),
+  });
+  const { prefilter, select, field, marks } = clause;
+  return { score, prefilter, select, field, marks };
 }
 
 export function withMinimum(clause: Clause, minimum: string | undefined): Clause {

@@ -1,9 +1,22 @@
 import type { Document } from '../document/document.ts';
 import { SearchError } from '../request/search-error.ts';
-import { NO_ROWS, type Rows, union, without } from '../table/rows.ts';
+import { NO_ROWS, type Rows, union, unionOf, without } from '../table/rows.ts';
 import type { Table } from '../table/table.ts';
-import { type Clause, everything, NO_MATCH, NOTHING, selectRows, withLimits } from './clause.ts';
-import { ALL, and, maybe, not, or } from './prefilter.ts';
+import {
+  type Clause,
+  type ColumnScore,
+  ceilingOf,
+  everything,
+  NO_MATCH,
+  NOTHING,
+  scoreMatches,
+  scoreRows,
+  selectRows,
+  withColumns,
+} from './clause.ts';
+import { ALL, and, not, or, type Prefilter } from './prefilter.ts';
+
+type Select = NonNullable<Clause['select']>;
 
 /** All of the clauses must match, or one of them; scores add up. */
 export function listClause(clauses: readonly Clause[], isAnd: boolean): Clause {
@@ -27,53 +40,164 @@ function atLeast(clauses: readonly Clause[], min: number): Clause {
     return count >= min ? sum : NO_MATCH;
   };
   const prefilters = clauses.map(({ prefilter }) => prefilter);
-  const prefilter =
-    min === 0 ? ALL : min === clauses.length ? and(prefilters) : min === 1 ? or(prefilters) : maybe(or(prefilters));
-  const select: Clause['select'] = (table, rows) => {
-    if (min === clauses.length) return allOf(clauses, table, rows);
-    return min === 0 ? rows : anyOf(clauses, table, rows);
+  const isAll = min === clauses.length;
+  const prefilter: Prefilter =
+    min === 0 ? ALL : isAll ? and(prefilters) : min === 1 ? or(prefilters) : { kind: 'atLeast', min, of: prefilters };
+  const select: Select = (table, rows) => {
+    if (isAll) return allOf(clauses, table, rows);
+    return min === 1 ? anyOf(clauses, table, rows) : someOf(clauses, min, table, rows);
   };
-  const marks = clauses.flatMap((clause) => clause.marks);
+  const columns: ColumnScore = {
+    ofRows: (table, rows) => sumOf(clauses, isAll ? scoreMatches : scoreRows, table, rows),
+    ceiling(table) {
+      const ceilings = clauses.map((clause) => ceilingOf(clause, table)).filter((each) => each !== NO_MATCH);
+      return ceilings.length < min ? NO_MATCH : ceilings.reduce((sum, each) => sum + each, 0);
+    },
+  };
   return {
-    score: withLimits(score, scoresOf(clauses), sumOf),
+    score: withColumns(score, columns),
     prefilter,
-    select: min <= 1 || min === clauses.length ? select : undefined,
-    marks,
+    ...(min === 0 ? { select: (_, rows) => rows } : byTerms(clauses, prefilter, select)),
+    marks: clauses.flatMap((clause) => clause.marks),
   };
 }
 
-const scoresOf = (clauses: readonly Clause[]): Clause['score'][] => clauses.map(({ score }) => score);
-const sumOf = (sum: number, part: number): number => sum + part;
+/**
+ * Clauses on one column are combined as sets of its texts, so that only their result is turned into rows. `select`
+ * does the same for rows, and gets those that the terms leave in doubt.
+ */
+function byTerms(clauses: readonly Clause[], prefilter: Prefilter, select: Select): Pick<Clause, 'select' | 'field'> {
+  const { field } = clauses[0]!;
+  const isSame = ({ field: other }: Clause): boolean =>
+    other?.name === field!.name && other.isSingle === field!.isSingle;
+  if (field === undefined || !clauses.every(isSame)) return { select };
+  return {
+    field,
+    select(table, rows) {
+      const found = table.onlyTexts(field)?.selectByTerms(prefilter, rows);
+      if (found === undefined) return select(table, rows);
+      return found.doubtful.length === 0 ? found.sure : union(found.sure, select(table, found.doubtful));
+    },
+  };
+}
 
 function allOf(clauses: readonly Clause[], table: Table, rows: Rows): Rows {
   return clauses.reduce((left, clause) => selectRows(clause, table, left), rows);
 }
 
 function anyOf(clauses: readonly Clause[], table: Table, rows: Rows): Rows {
-  return clauses.reduce((found, clause) => union(found, selectRows(clause, table, rows)), NO_ROWS);
+  return rows.length === 0 ? NO_ROWS : unionOf(clauses.map((clause) => selectRows(clause, table, rows)));
+}
+
+function someOf(clauses: readonly Clause[], min: number, table: Table, rows: Rows): Rows {
+  const counts = new Int32Array(table.rowCount);
+  for (const clause of clauses) {
+    const found = selectRows(clause, table, rows);
+    for (let at = 0; at < found.length; at++) counts[found[at]!]!++;
+  }
+  return rows.filter((row) => counts[row]! >= min);
+}
+
+/** Adds in the order of the clauses, as the score of a document does. */
+function sumOf(clauses: readonly Clause[], scoresOf: typeof scoreRows, table: Table, rows: Rows): Float64Array {
+  const sums = new Float64Array(rows.length);
+  for (const clause of clauses) {
+    const scores = scoresOf(clause, table, rows);
+    if (scores !== undefined) addScores(sums, scores);
+  }
+  return sums;
+}
+
+function addScores(sums: Float64Array, scores: Float64Array): void {
+  for (let at = 0; at < sums.length; at++) sums[at]! += Math.max(0, scores[at]!);
 }
 
 /** The best score of the matching clauses, plus `tieBreaker` times each other score. */
 export function bestOf(clauses: readonly Clause[], tieBreaker = 0): Clause {
   if (clauses.length === 0) return NOTHING;
   if (clauses.length === 1) return clauses[0]!;
+  const prefilter = or(clauses.map((clause) => clause.prefilter));
+  return {
+    score: bestScore(
+      () => clauses,
+      () => clauses,
+      tieBreaker,
+    ),
+    prefilter,
+    ...byTerms(clauses, prefilter, (table, rows) => anyOf(clauses, table, rows)),
+    marks: clauses.flatMap(({ marks }) => marks),
+  };
+}
+
+/** As `bestOf`, for clauses that depend on the fields which a document or a table has. */
+export function bestOfFields(
+  inDocument: (document: Document) => readonly Clause[],
+  inTable: (table: Table) => readonly Clause[],
+  tieBreaker: number,
+): Pick<Clause, 'score' | 'select'> {
+  return {
+    score: bestScore(inDocument, inTable, tieBreaker),
+    select: (table, rows) => anyOf(inTable(table), table, rows),
+  };
+}
+
+function bestScore(
+  inDocument: (document: Document) => readonly Clause[],
+  inTable: (table: Table) => readonly Clause[],
+  tieBreaker: number,
+): Clause['score'] {
+  const total = (best: number, sum: number): number =>
+    best === NO_MATCH ? NO_MATCH : best + tieBreaker * (sum - best);
   const score = (document: Document): number => {
     let best = NO_MATCH;
     let sum = 0;
-    for (const clause of clauses) {
+    for (const clause of inDocument(document)) {
       const each = clause.score(document);
-      if (each === NO_MATCH) continue;
-      sum += each;
+      sum += Math.max(0, each);
       best = Math.max(best, each);
     }
-    return best === NO_MATCH ? NO_MATCH : best + tieBreaker * (sum - best);
+    return total(best, sum);
   };
-  return {
-    score: tieBreaker === 0 ? withLimits(score, scoresOf(clauses), Math.max) : score,
-    prefilter: or(clauses.map(({ prefilter }) => prefilter)),
-    select: (table, rows) => anyOf(clauses, table, rows),
-    marks: clauses.flatMap(({ marks }) => marks),
+  return withColumns(score, {
+    ofRows(table, rows) {
+      const [bests, sums] = [new Float64Array(rows.length), new Float64Array(tieBreaker === 0 ? 0 : rows.length)];
+      for (const clause of inTable(table)) {
+        const scores = scoreRows(clause, table, rows);
+        if (scores === undefined) continue;
+        addScores(sums, scores);
+        for (let at = 0; at < bests.length; at++) bests[at] = Math.max(bests[at]!, scores[at]!);
+      }
+      return tieBreaker === 0 ? bests : bests.map((best, at) => total(best, sums[at]!));
+    },
+    ceiling(table) {
+      const ceilings = inTable(table).map((clause) => ceilingOf(clause, table));
+      const best = ceilings.reduce((most, each) => Math.max(most, each), NO_MATCH);
+      if (best === NO_MATCH || tieBreaker <= 0) return best;
+      const sum = ceilings.reduce((all, each) => all + Math.max(0, each), 0);
+      return tieBreaker <= 1 ? total(best, sum) : tieBreaker * sum;
+    },
+  });
+}
+
+/** The matches of a clause with their scores, and those of another reading of the same text. */
+export function orElse(clause: Clause, other: Clause): Clause {
+  const either = bestOf([clause, other]);
+  const score = (document: Document): number => {
+    const own = clause.score(document);
+    return own === NO_MATCH ? other.score(document) : own;
   };
+  const ofRows: ColumnScore['ofRows'] = (table, rows) => {
+    const scores = scoreRows(clause, table, rows);
+    if (scores === undefined) return scoreMatches(other, table, rows);
+    const others = scoreMatches(
+      other,
+      table,
+      rows.filter((_, at) => scores[at] === NO_MATCH),
+    );
+    for (let at = 0, next = 0; next < others.length; at++) if (scores[at] === NO_MATCH) scores[at] = others[next++]!;
+    return scores;
+  };
+  return { ...either, score: withColumns(score, { ofRows, ceiling: (table) => ceilingOf(either, table) }) };
 }
 
 export interface BoolParts {
@@ -93,7 +217,7 @@ export function boolClause(parts: BoolParts): Clause {
   const least = must.length + filter.length === 0 && should.length > 0 ? 1 : 0;
   const shouldMin = Math.max(least, minimum === undefined ? 0 : minimumOf(minimum, should.length));
   if (shouldMin > should.length) return NOTHING;
-  const wanted = atLeast(should, shouldMin);
+  const wanted = should.length === 0 ? everything(0) : atLeast(should, shouldMin);
   const score = (document: Document): number => {
     for (const clause of filter) if (clause.score(document) === NO_MATCH) return NO_MATCH;
     let sum = 0;
@@ -113,13 +237,21 @@ export function boolClause(parts: BoolParts): Clause {
     ...mustNot.map(({ prefilter }) => not(prefilter)),
     ...(should.length === 0 ? [] : [wanted.prefilter]),
   ];
+  const required = must.length === 0 ? everything(0) : atLeast(must, must.length);
+  const scored = should.length === 0 ? required : atLeast([required, wanted], 2);
+  const columns: ColumnScore = {
+    ofRows: (table, rows) => scoreMatches(scored, table, rows),
+    ceiling: (table) => ceilingOf(scored, table),
+  };
+  const positive = must.length === 0 && should.length > 0 ? wanted : shouldMin === 0 ? required : scored;
   return {
-    score: withLimits(score, scoresOf(should.length === 0 ? must : [...must, wanted]), sumOf),
+    score: withColumns(score, columns),
     prefilter: and(prefilters),
     select(table, rows) {
-      const found = allOf([...filter, ...must, wanted], table, rows);
+      const found = allOf([...filter, positive], table, rows);
       return without(found, anyOf(mustNot, table, found));
     },
+    field: filter.length + mustNot.length === 0 ? positive.field : undefined,
     marks: [...must, ...filter, ...should].flatMap(({ marks }) => marks),
     withMinimum: (other) => boolClause({ ...parts, minimum: other }),
   };

@@ -156,6 +156,7 @@ const QUERIES: Readonly<Record<string, Compile>> = {
     return compiler.finish(options, () => ({
       ...plainClause((document) => clause.score(document) !== NO_MATCH, clause.prefilter, 1, clause.marks),
       select: clause.select,
+      field: clause.field,
     }));
   },
   dis_max: (value, compiler) => {

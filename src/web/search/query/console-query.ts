@@ -5,7 +5,7 @@ import { parseNetwork } from '../document/addresses.ts';
 import { Options } from '../request/json-object.ts';
 import { SearchError } from '../request/search-error.ts';
 import { type Clause, NOTHING } from './clause.ts';
-import { bestOf, boolClause } from './combine.ts';
+import { bestOf, boolClause, orElse } from './combine.ts';
 import { translate } from './comparisons.ts';
 import type { QueryContext, TypedQuery } from './context.ts';
 import { partsOf, type QueryPart } from './query-parts.ts';
@@ -13,7 +13,7 @@ import { queryString } from './query-string.ts';
 import { parseFields } from './several-fields.ts';
 import { fuzzinessIn } from './similar.ts';
 import { readingsOf } from './typed-text.ts';
-import { endsWithinNumber, orElse, verbatimClause } from './verbatim.ts';
+import { endsWithinNumber, verbatimClause } from './verbatim.ts';
 
 /** Without these, the words or the phrase of a query already find its text. */
 const SYNTAX = /[:=<>!~^*?\\()"&|]|(?:^|\s)[-+/[{]|\b(?:AND|OR|NOT)\b/;

@@ -1,8 +1,8 @@
-import type { WordTest } from '../../store/index.ts';
 import type { Analyzer } from '../../values/index.ts';
 import {
-  COLOUR_MARK,
   DATE_MARK,
+  IRREGULAR_MARK,
+  isMarkCode,
   isStopWord,
   isText,
   type Leaf,
@@ -17,8 +17,10 @@ import {
 import type { Field } from '../document/field.ts';
 import { type Clause, leafClause } from './clause.ts';
 import type { QueryContext } from './context.ts';
-import { and, maybe, NONE, or, type Prefilter, UNKNOWN, wordsPrefilter } from './prefilter.ts';
-import { regexpOutline, regexpTest } from './regexp.ts';
+import { and, maybe, NONE, or, type Prefilter, patternPrefilter, UNKNOWN, wordsPrefilter } from './prefilter.ts';
+import { regexpLanguage } from './regexp.ts';
+import { type Expression, Expressions, type Language } from './regexp-derivatives.ts';
+import { firstTermsOf, languageWith, outlineOf, termsOf } from './term-patterns.ts';
 
 /** Case handling of a pattern: exact, ignored, or lower-cased for words but exact for whole values. */
 export type Casing = 'exact' | 'any' | 'words';
@@ -26,25 +28,39 @@ export type Casing = 'exact' | 'any' | 'words';
 /** Letters of a prefix that narrow down stems. Each adds four words to the look-up. */
 const STEM_START_MAX = 10;
 
+/** Of the literal pieces of a pattern, this many narrow down the whole values that can match. */
+const PIECES_MAX = 4;
+/** A character of an outline at which every analyzer ends a word. */
+const SEPARATOR = /[^\p{Cc}\w.:',;]/u;
+
+/** A pattern matches a value if it matches all of it, or one of its words. */
 interface Pattern {
   readonly isWhole: (text: string) => boolean;
   readonly isWord: (word: string) => boolean;
   /** Numbers, booleans and dates are compared too, as they are written. */
   readonly withValues: boolean;
+  /** Exactly the texts with a word that matches. */
+  readonly words: Prefilter;
+  /** At least the other texts that match as a whole. */
+  readonly wholes: Prefilter;
 }
 
-function patternClause(field: Field, pattern: Pattern, analyzer: Analyzer, prefilter: Prefilter): Clause {
+function patternClause(field: Field, pattern: Pattern, analyzer: Analyzer): Clause {
   const { isWhole, withValues } = pattern;
   const isWord = (word: string): boolean => !isStopWord(word) && pattern.isWord(word);
-  const isMatch = (leaf: Leaf): boolean => {
-    if (!field.hasOnlyWords && (withValues || isText(leaf))) {
-      const text = textOf(leaf);
-      if (text !== undefined && isWhole(text)) return true;
-    }
-    return !field.isKeyword && wordsOfLeaf(leaf, analyzer).some(isWord);
+  const matchesWhole = (leaf: Leaf): boolean => {
+    const text = !field.hasOnlyWords && (withValues || isText(leaf)) ? textOf(leaf) : undefined;
+    return text !== undefined && isWhole(text);
   };
+  const matches = (leaf: Leaf): boolean =>
+    matchesWhole(leaf) || (!field.isKeyword && wordsOfLeaf(leaf, analyzer).some(isWord));
+  const prefilter = or([
+    field.isKeyword ? NONE : pattern.words,
+    field.hasOnlyWords ? NONE : maybe(pattern.wholes),
+    withValues ? valuesPrefilter(field) : NONE,
+  ]);
   const mark = field.isKeyword ? { field, isMarked: () => false, isWhole } : { field, isMarked: isWord };
-  return leafClause(field, { matches: isMatch }, prefilter, [mark]);
+  return leafClause(field, { matches, decidesDoubt: matchesWhole }, field.isContent ? prefilter : UNKNOWN, [mark]);
 }
 
 /**
@@ -71,16 +87,16 @@ export function prefixClause(
     const isAtColour = own[whole.length] === '\x1b';
     return !isAtColour || fold(withoutColours(text)).startsWith(fold(withoutColours(prefix)));
   };
-  const words = analyzer.tokens(prefix);
   const withValues = isNamed(field) && /^-?\d|^-?$/.test(prefix);
-  const inText = startPrefilter(field, prefix, analyzer);
-  const isExact = !field.isKeyword && words[0] === start && words.length === 1 && /^[a-z0-9]+$/.test(start);
-  const prefilter = or([isExact ? inText : maybe(inText), withValues ? valuesPrefilter(field) : NONE]);
+  const isPlain = start !== '' && start.isWellFormed() && !isMarkCode(start.charCodeAt(0));
+  const words = isPlain
+    ? wordsPrefilter(field.name, [start], true)
+    : patternPrefilter(field.name, termsOf(wildcardLanguage([...start, ANY], false)));
+  const wholes = startPrefilter(field, prefix, analyzer);
   return patternClause(
     field,
-    { isWhole, isWord: (word) => word.startsWith(start), withValues },
+    { isWhole, isWord: (word) => word.startsWith(start), withValues, words, wholes },
     analyzer,
-    field.isContent ? prefilter : UNKNOWN,
   );
 }
 
@@ -88,42 +104,40 @@ function valuesPrefilter({ name }: Field): Prefilter {
   return maybe(or([VALUE_MARK, DATE_MARK].map((mark) => wordsPrefilter(name, [mark], true))));
 }
 
-/** `outline`: what every match has, one character after the other, with a NUL for anything else. */
-function outlineClause(field: Field, pattern: Pattern, analyzer: Analyzer, outline: string): Clause {
-  // An accent after a letter would become part of it.
-  const plain = outline.replace(/[a-z](?=[^\x20-\x7e])/gi, '\0');
-  const pieces = Array.from(plain.matchAll(/[a-z0-9]+/gi), ({ 0: text, index }) => ({
-    text: text.toLowerCase(),
-    index,
-  }));
-  const [piece] = pieces.sort(
-    (a, b) => b.text.length - a.text.length || Number(b.index === 0) - Number(a.index === 0) || b.index - a.index,
-  );
-  if (piece === undefined || analyzer.hasStems || !field.isContent)
-    return patternClause(field, pattern, analyzer, UNKNOWN);
-  // A whole value that matches has the piece in one of its words, unless it is in a colour or in the rest of a long word.
-  const wanted = Buffer.from(piece.text.slice(0, WORD_LENGTH_MAX));
-  const isStart = piece.index === 0;
-  const test: WordTest = (bytes, length) => {
-    if (!isStart && length < WORD_LENGTH_MAX && !hasBytes(bytes, length, wanted)) return 'no';
-    return !field.isKeyword && pattern.isWord(bytes.toString('utf8', 0, length)) ? 'sure' : 'maybe';
+/** For a pattern of which `words` has the words that match, and `wholes` at least the whole values. */
+function languagePrefilters(
+  field: Field,
+  analyzer: Analyzer,
+  words: Language,
+  wholes: Language,
+): Pick<Pattern, 'words' | 'wholes'> {
+  const outline = outlineOf(wholes);
+  const isEdge = (at: number): boolean => outline[at] === undefined || SEPARATOR.test(outline[at]);
+  const pieces = Array.from(outline.matchAll(/[a-z0-9]+/g), ({ 0: text, index }) => ({
+    text: text.slice(0, WORD_LENGTH_MAX),
+    isStart: isEdge(index - 1),
+    isEnd: isEdge(index + text.length),
+  })).sort((a, b) => b.text.length - a.text.length);
+  const starts = pieces
+    .filter(({ isStart }) => isStart)
+    .slice(0, PIECES_MAX)
+    .map(({ text, isEnd }) =>
+      analyzer.hasStems ? stemsPrefilter(field, [text]) : wordsPrefilter(field.name, [text], !isEnd),
+    );
+  // A stem has lost its end, and a folded accent looks like a letter of the text.
+  const first = analyzer.hasStems || analyzer.foldsAccents ? undefined : firstTermsOf(wholes);
+  const inner = analyzer.hasStems ? undefined : pieces.find(({ isStart }) => !isStart);
+  const withInner = inner && languageWith(inner.text, false, inner.isEnd, words.expressions);
+  // The condition that walks all terms is the last, since those before it often leave nothing to decide.
+  const conditions = [
+    ...starts,
+    ...[first, withInner && termsOf(withInner)].flatMap((each) => (each ? patternPrefilter(field.name, each) : [])),
+  ];
+  const isAmongWords = !field.isKeyword && withInner?.root === words.root;
+  return {
+    words: patternPrefilter(field.name, termsOf(words)),
+    wholes: or([wordsPrefilter(field.name, [IRREGULAR_MARK]), isAmongWords ? NONE : and(conditions)]),
   };
-  const prefilter = or([
-    { kind: 'vocabulary', field: field.name, start: isStart ? wanted.toString() : '', test },
-    isStart ? NONE : maybe(wordsPrefilter(field.name, [COLOUR_MARK])),
-    pattern.withValues ? valuesPrefilter(field) : NONE,
-  ]);
-  return patternClause(field, pattern, analyzer, prefilter);
-}
-
-/** For short words, this is several times faster than `Buffer.includes`. */
-function hasBytes(bytes: Uint8Array, length: number, wanted: Uint8Array): boolean {
-  for (let from = 0; from + wanted.length <= length; from++) {
-    let at = 0;
-    while (at < wanted.length && bytes[from + at] === wanted[at]) at++;
-    if (at === wanted.length) return true;
-  }
-  return false;
 }
 
 /** The words of texts that have this one, whose last word may go on. */
@@ -151,10 +165,15 @@ export function wildcardClause(
   const lower = analyzer.foldsAccents
     ? pattern.replace(/[^*?\\]+/g, (part) => analyzer.normalized(part))
     : pattern.toLowerCase();
-  const isWord = wildcardTest(casing === 'exact' ? pattern : lower, false);
-  const isWhole = wildcardTest(pattern, casing === 'any');
-  const outline = wildcardParts(pattern).map((part) => (typeof part === 'string' ? part : '\0'));
-  return outlineClause(field, { isWhole, isWord, withValues: isNamed(field) }, analyzer, outline.join(''));
+  const ofWords = casing === 'exact' ? pattern : lower;
+  const prefilters = languagePrefilters(
+    field,
+    analyzer,
+    wildcardLanguage(wildcardParts(ofWords), false),
+    wildcardLanguage(wildcardParts(casing === 'any' ? pattern.toLowerCase() : pattern), true),
+  );
+  const tests = { isWord: wildcardTest(ofWords, false), isWhole: wildcardTest(pattern, casing === 'any') };
+  return patternClause(field, { ...tests, ...prefilters, withValues: isNamed(field) }, analyzer);
 }
 
 /** Matches whole values, and words. `operators`: see `operatorsOf`. Throws SearchError. */
@@ -170,20 +189,44 @@ export function regexpClause(
       'In a regular expression, (? begins a group with a question mark, as in Lucene: there are no flags or special groups. For (?i), set case_insensitive.',
     );
   const lower = pattern.replace(/\\.|[^\\]+/gsu, (part) => (part.startsWith('\\') ? part : part.toLowerCase()));
-  const isWhole = regexpTest(pattern, casing === 'any', operators);
-  const isWord = casing === 'words' ? regexpTest(lower, false, operators) : isWhole;
-  return outlineClause(
-    field,
-    { isWhole, isWord, withValues: isNamed(field) },
-    analyzer,
-    regexpOutline(pattern, operators),
-  );
+  const wholes = regexpLanguage(pattern, casing === 'any', operators);
+  const words = casing === 'words' ? regexpLanguage(lower, false, operators) : wholes;
+  const tests = {
+    isWhole: (text: string) => wholes.expressions.matches(wholes.root, text),
+    isWord: (word: string) => words.expressions.matches(words.root, word),
+  };
+  const prefilters = languagePrefilters(field, analyzer, words, wholes);
+  return patternClause(field, { ...tests, ...prefilters, withValues: isNamed(field) }, analyzer);
 }
 
 const ANY = Symbol('any text');
 const ONE = Symbol('one character');
 
-function wildcardParts(pattern: string): readonly (string | typeof ANY | typeof ONE)[] {
+type WildcardPart = string | typeof ANY | typeof ONE;
+
+/**
+ * `isLoose`: the language may have more texts than the pattern matches. It then ignores case, and takes the characters
+ * beyond ASCII for the same.
+ */
+function wildcardLanguage(given: readonly WildcardPart[], isLoose: boolean): Language {
+  const expressions = new Expressions();
+  const all = given.filter((part, at) => part !== ANY || given[at - 1] !== ANY);
+  // So many parts are more than a word can have.
+  const isLong = all.length > 2 * WORD_LENGTH_MAX + 1;
+  const parts: readonly WildcardPart[] = isLong ? [...all.slice(0, 2 * WORD_LENGTH_MAX + 2), ANY] : all;
+  const setOf = (character: string): Expression => {
+    if (isLoose && character > '\x7f') return expressions.set([[0, 0x7f]], true);
+    const codes = new Set(isLoose ? [character.toLowerCase(), character.toUpperCase()] : [character]);
+    return expressions.set([...codes].map((each) => [each.codePointAt(0)!, each.codePointAt(0)!]));
+  };
+  const atoms = parts.map((part) =>
+    part === ANY ? expressions.anyText() : part === ONE ? expressions.set([], true) : setOf(part),
+  );
+  const written = parts.map((part) => (part === ANY ? '*' : part === ONE ? '?' : `\\${part}`));
+  return { expressions, root: expressions.sequenceOf(atoms), key: `wildcard ${isLoose} ${written.join('')}` };
+}
+
+function wildcardParts(pattern: string): readonly WildcardPart[] {
   return Array.from(pattern.matchAll(/\\?./gsu), ([part]) => {
     if (part === '*') return ANY;
     if (part === '?') return ONE;
@@ -206,7 +249,7 @@ export function wildcardTest(pattern: string, ignoreCase: boolean): (text: strin
       if (part === ANY) {
         star = next++;
         resume = at;
-      } else if (part === ONE || (typeof part === 'string' && text.startsWith(part, at))) {
+      } else if (part === ONE || (typeof part === 'string' && text.codePointAt(at) === part.codePointAt(0))) {
         at += sizeAt(at);
         next++;
       } else if (star >= 0) {

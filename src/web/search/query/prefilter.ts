@@ -1,5 +1,6 @@
 import type { ScanRange } from '../../scan/index.ts';
-import type { WordTest } from '../../store/index.ts';
+import type { Phrase, TermPattern } from '../../store/index.ts';
+import { isStopWord } from '../../values/index.ts';
 import type { Place } from '../document/document.ts';
 
 /**
@@ -10,17 +11,9 @@ export type Prefilter =
   /** Every document matches. */
   | { readonly kind: 'all' }
   | { readonly kind: 'none' }
-  /** One leaf of the field contains these words, one after the other; the last one may be the beginning of a word. */
-  | {
-      readonly kind: 'words';
-      readonly field: string;
-      readonly words: readonly string[];
-      readonly isPrefix: boolean;
-      /** With DATE_MARK: the first and the last millisecond that the date can have. */
-      readonly span?: readonly [fromMs: number, toMs: number];
-    }
-  /** One leaf of the field has a word that begins with `start` and passes the test. */
-  | { readonly kind: 'vocabulary'; readonly field: string; readonly start: string; readonly test: WordTest }
+  | WordsPrefilter
+  /** One leaf of the field has a word of the pattern. */
+  | { readonly kind: 'pattern'; readonly field: string; readonly pattern: TermPattern }
   /** A condition on the record's location or timestamp. */
   | {
       readonly kind: 'place';
@@ -29,9 +22,20 @@ export type Prefilter =
       readonly bounds?: Bounds;
     }
   | { readonly kind: 'and' | 'or'; readonly of: readonly Prefilter[] }
+  | { readonly kind: 'atLeast'; readonly min: number; readonly of: readonly Prefilter[] }
   | { readonly kind: 'not'; readonly of: Prefilter }
   /** A superset of the matches. */
   | { readonly kind: 'maybe'; readonly of: Prefilter };
+
+/** One leaf of the field has the phrase. */
+export interface WordsPrefilter extends Phrase {
+  readonly kind: 'words';
+  readonly field: string;
+  /** The leaf has this many words, not counting stop words. */
+  readonly length?: number;
+  /** With DATE_MARK: the first and the last millisecond that the date can have. */
+  readonly span?: readonly [fromMs: number, toMs: number];
+}
 
 /** Inclusive bounds on a match's partition, offset or timestamp. */
 export interface Bounds {
@@ -51,6 +55,16 @@ export function maybe(of: Prefilter): Prefilter {
 
 export function wordsPrefilter(field: string, words: readonly string[], isPrefix = false): Prefilter {
   return words.length === 0 ? UNKNOWN : { kind: 'words', field, words, isPrefix };
+}
+
+/** For leaves that have these words and no others. */
+export function wholePrefilter(field: string, words: readonly string[]): Prefilter {
+  const length = words.filter((word) => !isStopWord(word)).length;
+  return words.length === 0 ? UNKNOWN : { kind: 'words', field, words, isPrefix: false, length };
+}
+
+export function patternPrefilter(field: string, pattern: TermPattern): Prefilter {
+  return { kind: 'pattern', field, pattern };
 }
 
 export function and(prefilters: readonly Prefilter[]): Prefilter {
@@ -77,8 +91,9 @@ export function not(of: Prefilter): Prefilter {
 
 /** Whether the documents that the prefilter describes are exactly the matches. */
 export function isExact(prefilter: Prefilter): boolean {
-  if (prefilter.kind === 'maybe' || prefilter.kind === 'vocabulary') return false;
-  if (prefilter.kind === 'and' || prefilter.kind === 'or') return prefilter.of.every(isExact);
+  if (prefilter.kind === 'maybe') return false;
+  if (prefilter.kind === 'and' || prefilter.kind === 'or' || prefilter.kind === 'atLeast')
+    return prefilter.of.every(isExact);
   return prefilter.kind === 'not' ? isExact(prefilter.of) : true;
 }
 
@@ -119,6 +134,7 @@ export function mayMatchIn(prefilter: Prefilter, topic: string): boolean {
     case 'and':
       return prefilter.of.every((each) => mayMatchIn(each, topic));
     case 'or':
+    case 'atLeast':
       return prefilter.of.some((each) => mayMatchIn(each, topic));
     case 'maybe':
       return mayMatchIn(prefilter.of, topic);

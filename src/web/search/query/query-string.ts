@@ -1,7 +1,7 @@
 import { parseNetwork } from '../document/addresses.ts';
 import { SearchError } from '../request/search-error.ts';
 import { boosted, type Clause, everything, NOTHING } from './clause.ts';
-import { bestOf, boolClause } from './combine.ts';
+import { bestOf, boolClause, orElse } from './combine.ts';
 import { NAME } from './comparisons.ts';
 import { datesFor } from './context.ts';
 import { type MatchType, multiMatch } from './multi-match.ts';
@@ -9,7 +9,7 @@ import { regexpClause } from './patterns.ts';
 import { type RangeLimit, rangeClause } from './range.ts';
 import { inFields } from './several-fields.ts';
 import { DEPTH_MAX, readingsOf, type TypedOptions, typedPattern, typedSimilar, unescaped } from './typed-text.ts';
-import { endsWithinNumber, orElse } from './verbatim.ts';
+import { endsWithinNumber } from './verbatim.ts';
 import { existsClause } from './whole-values.ts';
 
 export interface QueryStringOptions extends TypedOptions {

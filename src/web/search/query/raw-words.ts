@@ -51,6 +51,7 @@ export function rawFilter(
       return everyFilter(prefilter.words.map((word) => wordFilter(word, analyzer, schemaTexts)));
     case 'and':
       return everyFilter(prefilter.of.map(filterOf));
+    case 'atLeast':
     case 'or': {
       const filters = prefilter.of.map(filterOf);
       if (filters.some((each) => each === undefined)) return undefined;

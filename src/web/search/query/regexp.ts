@@ -1,6 +1,6 @@
 // Lucene's regular expressions. They match a whole word or value, so `^` and `$` are plain characters.
 import { SearchError } from '../request/search-error.ts';
-import { type Ranges, type Term, Terms } from './regexp-terms.ts';
+import { type Expression, Expressions, type Language, type Ranges } from './regexp-derivatives.ts';
 
 /** Elasticsearch's index.max_regex_length. */
 const LENGTH_MAX = 1_000;
@@ -43,79 +43,65 @@ export function operatorsOf(flags = 'ALL', bits?: number): string {
 }
 
 /** Throws SearchError. */
-export function regexpTest(
-  pattern: string,
-  ignoresCase: boolean,
-  operators = operatorsOf(),
-): (text: string) => boolean {
-  const terms = new Terms();
-  const term = new RegexpParser(pattern, terms, ignoresCase, operators).parse();
-  return (text) => terms.matches(term, text);
-}
-
-/** The characters that every match has in this order, with a NUL where anything else can stand. Throws SearchError. */
-export function regexpOutline(pattern: string, operators = operatorsOf()): string {
-  const outlineOf = (term: Term): string => {
-    if (term.kind === 'then') return term.of.map(outlineOf).join('');
-    const [only, other] = term.kind === 'set' && !term.isNegated ? term.ranges : [];
-    return only !== undefined && other === undefined && only[0] === only[1] ? String.fromCodePoint(only[0]) : '\0';
-  };
-  return outlineOf(new RegexpParser(pattern, new Terms(), false, operators).parse());
+export function regexpLanguage(pattern: string, ignoresCase: boolean, operators = operatorsOf()): Language {
+  const expressions = new Expressions();
+  const root = new RegexpParser(pattern, expressions, ignoresCase, operators).parse();
+  return { expressions, root, key: `regexp ${ignoresCase} ${operators} ${pattern}` };
 }
 
 class RegexpParser {
   readonly #pattern: string;
-  readonly #terms: Terms;
+  readonly #expressions: Expressions;
   readonly #ignoresCase: boolean;
   readonly #operators: string;
   #at = 0;
   #depth = 0;
   #size = 0;
 
-  constructor(pattern: string, terms: Terms, ignoresCase: boolean, operators: string) {
+  constructor(pattern: string, expressions: Expressions, ignoresCase: boolean, operators: string) {
     this.#pattern = pattern;
-    this.#terms = terms;
+    this.#expressions = expressions;
     this.#ignoresCase = ignoresCase;
     this.#operators = operators;
   }
 
-  parse(): Term {
+  parse(): Expression {
     if (this.#pattern.length > LENGTH_MAX) throw this.#wrong(`more than ${LENGTH_MAX} characters`);
-    const term = this.#pattern === '' ? this.#terms.empty : this.#union();
+    const expression = this.#pattern === '' ? this.#expressions.empty : this.#union();
     if (this.#at < this.#pattern.length) throw this.#wrong('a closing bracket without an opening one');
-    return term;
+    return expression;
   }
 
-  #union(): Term {
+  #union(): Expression {
     if (++this.#depth > DEPTH_MAX) throw this.#wrong(`more than ${DEPTH_MAX} brackets within each other`);
-    const term = this.#joined('or', '|', () => this.#joined('and', '&', () => this.#sequence()));
+    const expression = this.#joined('or', '|', () => this.#joined('and', '&', () => this.#sequence()));
     this.#depth--;
-    return term;
+    return expression;
   }
 
-  #joined(kind: 'or' | 'and', sign: string, next: () => Term): Term {
+  #joined(kind: 'or' | 'and', sign: string, next: () => Expression): Expression {
     const all = [next()];
     while (this.#takes(sign)) all.push(next());
-    return this.#terms.join(kind, all);
+    return this.#expressions.join(kind, all);
   }
 
-  #sequence(): Term {
+  #sequence(): Expression {
     const all = [this.#repeated()];
     while (this.#at < this.#pattern.length && ![...')|&'].some((sign) => this.#isAt(sign))) all.push(this.#repeated());
-    return all.reduceRight((rest, first) => this.#terms.sequence(first, rest));
+    return this.#expressions.sequenceOf(all);
   }
 
-  #repeated(): Term {
+  #repeated(): Expression {
     const before = this.#size++;
-    let term = this.#single();
+    let expression = this.#single();
     for (let found = this.#take(/[?*+{]/y); found !== undefined; found = this.#take(/[?*+{]/y)) {
       const [min, max] =
         found[0] === '{' ? this.#counts() : [Number(found[0] === '+'), found[0] === '?' ? 1 : Infinity];
       this.#size += (this.#size - before) * Math.max(0, (max === Infinity ? min : max) - 1) + 1;
       if (this.#size > SIZE_MAX) throw this.#wrong(`repetitions of more than ${SIZE_MAX} characters`);
-      term = this.#terms.repeat(term, min, max);
+      expression = this.#expressions.repeat(expression, min, max);
     }
-    return term;
+    return expression;
   }
 
   #counts(): readonly [number, number] {
@@ -125,41 +111,41 @@ class RegexpParser {
     return [Number(min), comma === '' ? Number(min) : Number(max || Infinity)];
   }
 
-  #single(): Term {
-    const terms = this.#terms;
-    if (this.#takes('.')) return terms.set([], true);
-    if (this.#takes('#')) return terms.nothing;
-    if (this.#takes('@')) return terms.repeat(terms.set([], true), 0, Infinity);
+  #single(): Expression {
+    const expressions = this.#expressions;
+    if (this.#takes('.')) return expressions.set([], true);
+    if (this.#takes('#')) return expressions.nothing;
+    if (this.#takes('@')) return expressions.anyText();
     if (this.#takes('[')) return this.#class();
-    if (this.#take(/\(\)/y) !== undefined) return terms.empty;
+    if (this.#take(/\(\)/y) !== undefined) return expressions.empty;
     if (this.#takes('(')) {
-      const term = this.#union();
+      const expression = this.#union();
       if (!this.#takes(')')) throw this.#wrong('a bracket that is not closed');
-      return term;
+      return expression;
     }
     if (this.#takes('"')) {
       const text = this.#take(/([^"]*)"/y)?.[1];
       if (text === undefined) throw this.#wrong('a quote that is not closed');
       return [...text].reduceRight(
-        (rest, each) => terms.sequence(terms.set(this.#cases(each.codePointAt(0)!)), rest),
-        terms.empty,
+        (rest, each) => expressions.sequence(expressions.set(this.#cases(each.codePointAt(0)!)), rest),
+        expressions.empty,
       );
     }
     if (this.#takes('<')) {
       const [, low, high = ''] = this.#take(/(\d{1,10})-(\d{1,10})>/y) ?? [];
       if (low === undefined) throw this.#wrong('an interval that is not of the form <10-99>');
       const ends = [Number(low), Number(high)];
-      return terms.number(Math.min(...ends), Math.max(...ends), low.length === high.length ? low.length : 0);
+      return expressions.number(Math.min(...ends), Math.max(...ends), low.length === high.length ? low.length : 0);
     }
-    return terms.set(this.#named() ?? this.#cases(this.#character()));
+    return expressions.set(this.#named() ?? this.#cases(this.#character()));
   }
 
-  #class(): Term {
+  #class(): Expression {
     const isNegated = this.#takes('^');
     const ranges: Ranges[] = [];
     do ranges.push(this.#named() ?? this.#range());
     while (!this.#takes(']'));
-    return this.#terms.set(ranges.flat(), isNegated);
+    return this.#expressions.set(ranges.flat(), isNegated);
   }
 
   #range(): Ranges {

@@ -1,9 +1,8 @@
-import type { Document } from '../document/document.ts';
 import { type Field, namesIn, singleField } from '../document/field.ts';
 import { listOf } from '../request/json-object.ts';
 import { SearchError } from '../request/search-error.ts';
-import { boosted, type Clause, NO_MATCH } from './clause.ts';
-import { bestOf } from './combine.ts';
+import { boosted, type Clause } from './clause.ts';
+import { bestOf, bestOfFields } from './combine.ts';
 import type { QueryContext } from './context.ts';
 import { maybe, or } from './prefilter.ts';
 
@@ -53,7 +52,7 @@ export function inFields(
     const whole = context.analyzer.hasStems ? make({ ...field, isKeyword: true }) : undefined;
     const either = whole === undefined ? together.prefilter : or([together.prefilter, whole.prefilter]);
     const prefilter = needsOneField ? maybe(either) : either;
-    return [boosted({ score: eachField(field, make, tieBreaker), prefilter, marks }, boost)];
+    return [boosted({ ...eachField(field, make, tieBreaker), prefilter, marks }, boost)];
   });
   return clauses.length === 0 ? undefined : bestOf(clauses, tieBreaker);
 }
@@ -63,7 +62,11 @@ function withoutMinimum({ withMinimum: _, ...clause }: Clause): Clause {
 }
 
 /** Without a mapping, only the record tells which fields a pattern stands for. Each has a `.keyword` as well. */
-function eachField(pattern: Field, make: (field: Field) => Clause | undefined, tieBreaker: number): Clause['score'] {
+function eachField(
+  pattern: Field,
+  make: (field: Field) => Clause | undefined,
+  tieBreaker: number,
+): Pick<Clause, 'score' | 'select'> {
   const known = new Map<string, readonly Clause[]>();
   const clausesOf = (name: string): readonly Clause[] => {
     const clauses =
@@ -73,17 +76,9 @@ function eachField(pattern: Field, make: (field: Field) => Clause | undefined, t
     known.set(name, clauses);
     return clauses;
   };
-  return (document: Document): number => {
-    let best = NO_MATCH;
-    let sum = 0;
-    for (const name of namesIn(document, pattern)) {
-      for (const clause of clausesOf(name)) {
-        const score = clause.score(document);
-        if (score === NO_MATCH) continue;
-        sum += score;
-        best = Math.max(best, score);
-      }
-    }
-    return best === NO_MATCH ? NO_MATCH : best + tieBreaker * (sum - best);
-  };
+  return bestOfFields(
+    (document) => namesIn(document, pattern).flatMap(clausesOf),
+    (table) => table.names(pattern).flatMap(clausesOf),
+    tieBreaker,
+  );
 }

@@ -1,13 +1,15 @@
 import { editDistance } from '../../../base/index.ts';
-import type { WordTest } from '../../store/index.ts';
-import { COLOUR_MARK, DATE_MARK, isStopWord, isText, type Leaf, wordsOfLeaf } from '../../values/index.ts';
+import { isMarkCode, isText, type Leaf, wordsOfLeaf } from '../../values/index.ts';
 import type { Document } from '../document/document.ts';
 import type { Field } from '../document/field.ts';
 import type { Options } from '../request/json-object.ts';
-import { bestField, rarity, type ScoredText } from '../score/bm25.ts';
+import { rarity } from '../score/bm25.ts';
+import type { FieldStatistics } from '../score/statistics.ts';
+import { eachTerm, termScore } from '../score/term-score.ts';
 import { type Clause, leafClause, NO_MATCH } from './clause.ts';
 import type { QueryContext } from './context.ts';
-import { type Prefilter, UNKNOWN } from './prefilter.ts';
+import { NONE, patternPrefilter, UNKNOWN } from './prefilter.ts';
+import { similarTerms } from './term-patterns.ts';
 
 /** The allowed edits of a word: substitutions, deletions, insertions and transpositions. */
 export interface Fuzziness {
@@ -42,19 +44,6 @@ export function fuzzinessIn(options: Options, prefix = ''): Fuzziness {
   return { editsFor: () => Number(text), prefixLength };
 }
 
-/** Each character that the word lacks needs an edit, which rules out most words by their bytes. */
-function similarTest(word: string, editsMax: number, isSimilar: (found: string) => boolean): WordTest {
-  const isForeign = new Uint8Array(256).fill(1, 0, 0x80);
-  for (const byte of Buffer.from(word)) isForeign[byte] = 0;
-  return (bytes, length) => {
-    let foreign = 0;
-    for (let at = 0; at < length && foreign <= editsMax; at++) foreign += isForeign[bytes[at]!]!;
-    if (foreign > editsMax || length < word.length - editsMax) return 'no';
-    const found = bytes.toString('utf8', 0, length);
-    return found !== DATE_MARK && found !== COLOUR_MARK && isSimilar(found) ? 'sure' : 'no';
-  };
-}
-
 /** Matches similar words, or similar whole values with `.keyword`. */
 export function similarClause(
   field: Field,
@@ -69,6 +58,9 @@ export function similarClause(
     if (found === word) return 0;
     if (editsMax === 0 || Math.abs(found.length - word.length) > editsMax || !found.startsWith(prefix))
       return editsMax + 1;
+    // Each character that the word lacks needs an edit, which rules out most texts quickly.
+    for (let at = 0, foreign = 0; at < found.length; at++)
+      if (!word.includes(found[at]!) && ++foreign > editsMax) return editsMax + 1;
     const before = known.get(found);
     if (before !== undefined) return before;
     if (known.size >= KNOWN_MAX) known.clear();
@@ -76,7 +68,8 @@ export function similarClause(
     known.set(found, edits);
     return edits;
   };
-  const isSimilar = (found: string): boolean => (field.isKeyword || !isStopWord(found)) && editsOf(found) <= editsMax;
+  const isSimilar = (found: string): boolean =>
+    (field.isKeyword || !isMarkCode(found.charCodeAt(0))) && editsOf(found) <= editsMax;
   const likeness = (found: string): number =>
     found === word ? 1 : Math.max(0, 1 - editsOf(found) / Math.min(found.length, word.length));
   const marks = [
@@ -84,11 +77,9 @@ export function similarClause(
   ];
   const textsOf = (leaf: Leaf): readonly string[] =>
     field.isKeyword ? [leaf].filter(isText) : wordsOfLeaf(leaf, analyzer);
-  const test = similarTest(word, editsMax, isSimilar);
-  const prefilter: Prefilter =
-    field.isKeyword || !field.isContent
-      ? UNKNOWN
-      : { kind: 'vocabulary', field: field.name, start: prefix.isWellFormed() ? prefix : '', test };
+  const terms = word.length > LENGTH_MAX ? undefined : similarTerms(word, editsMax, prefix);
+  const inTerms = terms === undefined ? NONE : patternPrefilter(field.name, terms);
+  const prefilter = field.isKeyword || !field.isContent ? UNKNOWN : inTerms;
   const plain = leafClause(field, { matches: (leaf) => textsOf(leaf).some(isSimilar) }, prefilter, marks);
   if (scoring === undefined || field.isKeyword) {
     const score = (document: Document): number => {
@@ -97,14 +88,11 @@ export function similarClause(
     };
     return { ...plain, score };
   }
+  if (terms === undefined) return plain;
   const key = `${word}~${editsMax}~${prefix}`;
-  scoring.wanted.variants(field, key, isSimilar);
+  scoring.wanted.variants(field, key, isSimilar, terms);
   // All similar words count as being as frequent as the most frequent one, or a rare misspelling would win.
-  const scoreOf = ({ values, statistics, frequency }: ScoredText): number => {
-    const found = Map.groupBy(values.flat().filter(isSimilar), (each) => each);
-    if (found.size === 0) return NO_MATCH;
-    const weight = rarity(statistics, Math.max(1, ...(statistics.variants.get(key)?.values() ?? [])));
-    return [...found].reduce((sum, [each, { length }]) => sum + likeness(each) * weight * frequency(length), 0);
-  };
-  return { ...plain, score: bestField(field, scoring, scoreOf) };
+  const weightOf = (found: string, statistics: FieldStatistics): number =>
+    likeness(found) * rarity(statistics, Math.max(1, ...(statistics.variants.get(key)?.values() ?? [])));
+  return { ...plain, score: termScore(field, scoring, { ...eachTerm(isSimilar, inTerms), weightOf }) };
 }

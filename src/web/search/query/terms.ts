@@ -1,7 +1,7 @@
 import { askedValueWord, wordsOf, wordsOfLeaf } from '../../values/index.ts';
 import type { Field } from '../document/field.ts';
-import { type Clause, leafClause, NO_MATCH, NOTHING } from './clause.ts';
-import { bestOf } from './combine.ts';
+import { type Clause, leafClause, NOTHING } from './clause.ts';
+import { bestOf, orElse } from './combine.ts';
 import type { QueryContext } from './context.ts';
 import { or, wordsPrefilter } from './prefilter.ts';
 import { phraseClause } from './text.ts';
@@ -40,11 +40,13 @@ export function termClause(field: Field, term: string, context: QueryContext, ig
   if (context.scoring === undefined || !hasWords(field) || ignoresCase || !isWord(term)) return plain;
   const word = phraseClause(field, [term], context);
   if (askedValueWord(term) === undefined && isOwnWord(term, context)) return word;
-  const score: Clause['score'] = (document) => {
-    const own = word.score(document);
-    return own === NO_MATCH ? plain.score(document) : own;
+  return {
+    ...orElse(word, plain),
+    prefilter: plain.prefilter,
+    select: plain.select,
+    field: plain.field,
+    marks: plain.marks,
   };
-  return { ...plain, score };
 }
 
 function hasWords({ isKeyword, isTime, isContent }: Field): boolean {

@@ -1,14 +1,15 @@
-import { isStopWord, type Leaf, wordsOfLeaf } from '../../values/index.ts';
+import { isStopWord, type Leaf, type PhraseWord, sloppyCount, wordsOfLeaf } from '../../values/index.ts';
 import { parseNetwork, withoutAddresses } from '../document/addresses.ts';
 import type { Field } from '../document/field.ts';
-import { bestField, rarity, type ScoredText, weightOf, wordLimits } from '../score/bm25.ts';
-import { type Clause, leafClause, NO_MATCH, NOTHING, withMinimum } from './clause.ts';
+import { rarity, weightOf } from '../score/bm25.ts';
+import type { FieldStatistics } from '../score/statistics.ts';
+import { eachTerm, termScore } from '../score/term-score.ts';
+import { type Clause, leafClause, NOTHING, withMinimum } from './clause.ts';
 import { bestOf, listClause } from './combine.ts';
 import type { QueryContext } from './context.ts';
 import { prefixClause } from './patterns.ts';
-import { and, maybe, type Prefilter, UNKNOWN, wordsPrefilter } from './prefilter.ts';
+import { UNKNOWN, type WordsPrefilter } from './prefilter.ts';
 import { type Fuzziness, similarClause } from './similar.ts';
-import { sloppyCount } from './sloppy-phrase.ts';
 import { typedClause, wholeClause } from './whole-values.ts';
 
 /**
@@ -29,9 +30,12 @@ export function phraseClause(
   const fits = (word: string, at: number): boolean => (at === last ? isLast(word) : word === words[at] || isGap[at]!);
   const countIn = (found: readonly string[]): number => {
     if (isSloppy) {
-      const positionsOf = (at: number): number[] => found.flatMap((word, position) => (fits(word, at) ? position : []));
+      const wordAt = (at: number): PhraseWord => {
+        const positions = found.flatMap((word, position) => (fits(word, at) ? position : []));
+        return { at, positions, from: 0, to: positions.length };
+      };
       return sloppyCount(
-        words.flatMap((_, at) => (isGap[at] && at < last ? [] : { at, positions: positionsOf(at) })),
+        words.flatMap((_, at) => (isGap[at] && at < last ? [] : wordAt(at))),
         slop,
       );
     }
@@ -43,10 +47,13 @@ export function phraseClause(
     }
     return count;
   };
-  const prefilter =
-    isSloppy || isGap.includes(true)
-      ? gapsPrefilter(field, words, isPrefix)
-      : wordsPrefilter(field.name, words, isPrefix);
+  const prefilter: WordsPrefilter = {
+    kind: 'words',
+    field: field.name,
+    words: words.map((word, at) => (isGap[at] && at < last ? '' : word)),
+    isPrefix,
+    slop: isSloppy ? slop : 0,
+  };
   const isMarked = (word: string): boolean => isLast(word) || (words.includes(word) && !isStopWord(word));
   const marks = [
     last === 0 || isSloppy
@@ -58,39 +65,25 @@ export function phraseClause(
   const complete = (isPrefix ? words.slice(0, -1) : words).filter((word) => !isStopWord(word));
   const key = `${words[last]}*`;
   scoring.wanted.words(field, complete);
-  if (isPrefix) scoring.wanted.variants(field, key, isLast);
-  const scoreOf = ({ values, statistics, frequency }: ScoredText): number => {
-    const count = values.reduce((sum, found) => sum + countIn(found), 0);
-    if (count === 0) return NO_MATCH;
-    const weight = complete.reduce((sum, word) => sum + weightOf(word, statistics, scoring), 0);
-    if (!isPrefix) return weight * frequency(count);
-    const variants = statistics.variants.get(key);
-    if (last > 0)
-      return (
-        [...(variants?.values() ?? [1])].reduce((sum, each) => sum + rarity(statistics, each), weight) *
-        frequency(count)
-      );
-    // A lone prefix is scored as the words that begin with it.
-    const found = Map.groupBy(values.flat().filter(isLast), (word) => word);
-    return [...found].reduce(
-      (sum, [word, all]) => sum + rarity(statistics, variants?.get(word)) * frequency(all.length),
-      0,
-    );
-  };
-  const score = bestField(field, scoring, scoreOf);
-  const isOneWord = last === 0 && complete.length === 1 && field.isContent && !field.isSingle;
-  return {
-    ...plain,
-    score: Object.assign(score, { limits: isOneWord ? wordLimits(field, words[0]!, scoring) : undefined }),
-  };
-}
-
-/** The index knows no phrases with gaps. */
-function gapsPrefilter({ name }: Field, words: readonly string[], isPrefix: boolean): Prefilter {
-  const each = words.map((word, at) =>
-    isStopWord(word) ? [] : wordsPrefilter(name, [word], isPrefix && at === words.length - 1),
-  );
-  return maybe(and(each.flat()));
+  if (isPrefix) scoring.wanted.variants(field, key, isLast, words[last]!);
+  // A lone prefix is scored as the words that begin with it.
+  if (isPrefix && last === 0) {
+    const weightOf = (word: string, own: FieldStatistics): number => rarity(own, own.variants.get(key)?.get(word));
+    return { ...plain, score: termScore(field, scoring, { ...eachTerm(isLast, prefilter), weightOf }) };
+  }
+  const score = termScore(field, scoring, {
+    inValues(values) {
+      const count = values.reduce((sum, found) => sum + countIn(found), 0);
+      return count === 0 ? [] : [['', count]];
+    },
+    inVector: (vector) => [['', vector.frequenciesOf(prefilter)]],
+    weightOf(_, statistics) {
+      const weight = complete.reduce((sum, word) => sum + weightOf(word, statistics, scoring), 0);
+      const variants = isPrefix ? (statistics.variants.get(key)?.values() ?? [1]) : [];
+      return [...variants].reduce((sum, each) => sum + rarity(statistics, each), weight);
+    },
+  });
+  return { ...plain, score };
 }
 
 /** The words of a query's text, without the stop words that do not count. */

@@ -4,8 +4,7 @@ import type { Analyzer } from '../../values/index.ts';
 import { isText, type Leaf, withoutColours } from '../../values/index.ts';
 import type { Document } from '../document/document.ts';
 import { type Field, findField } from '../document/field.ts';
-import { type Clause, leafClause, NO_MATCH } from './clause.ts';
-import { bestOf } from './combine.ts';
+import { type Clause, leafClause, NO_MATCH, withColumns } from './clause.ts';
 import type { QueryContext } from './context.ts';
 import { startPrefilter } from './patterns.ts';
 import { maybe, wordsPrefilter } from './prefilter.ts';
@@ -51,7 +50,7 @@ export function verbatimClause(text: string, isPrefix: boolean, { analyzer, fiel
       mayHave(record.value) || mayHave(record.key) || record.headers.some(({ value }) => mayHave(value));
     return isPossible ? clause.score(whole()) : NO_MATCH;
   };
-  return { ...clause, score };
+  return { ...clause, score: withColumns(score, clause.score.columns!) };
 }
 
 /** Whitespace may be escaped, or lie beyond ASCII. */
@@ -61,15 +60,6 @@ function hasBytes(bytes: Buffer, piece: Buffer, isBeforeSpace: boolean): boolean
     if (!isBeforeSpace || next <= 0x20 || next === BACKSLASH || next >= 0x80) return true;
   }
   return false;
-}
-
-/** The matches of a clause with their scores, and those of another reading of the same text. */
-export function orElse(clause: Clause, other: Clause): Clause {
-  const score = (document: Document): number => {
-    const own = clause.score(document);
-    return own === NO_MATCH ? other.score(document) : own;
-  };
-  return { ...bestOf([clause, other]), score };
 }
 
 /**

@@ -6,13 +6,24 @@ import { idOf, placeOf } from '../document/document.ts';
 import { type Field, forOrder, GIVEN_ID, inUnitOf } from '../document/field.ts';
 import { isWholeKey, longKeyTest } from '../document/long-keys.ts';
 import { SearchError } from '../request/search-error.ts';
-import { bestField, weightOf } from '../score/bm25.ts';
+import { weightOf } from '../score/bm25.ts';
+import { termScore } from '../score/term-score.ts';
 import { NO_ROWS } from '../table/rows.ts';
 import { noDate } from '../time/date-style.ts';
-import { type Clause, leafClause, NO_MATCH, NOTHING, plainClause } from './clause.ts';
+import { type Clause, leafClause, NOTHING, plainClause } from './clause.ts';
 import { bestOf } from './combine.ts';
 import { datesFor, type QueryContext } from './context.ts';
-import { ALL, and, type Bounds, maybe, or, type Prefilter, UNKNOWN, wordsPrefilter } from './prefilter.ts';
+import {
+  ALL,
+  and,
+  type Bounds,
+  maybe,
+  or,
+  type Prefilter,
+  UNKNOWN,
+  wholePrefilter,
+  wordsPrefilter,
+} from './prefilter.ts';
 
 /**
  * Text that is compared with dates. Shorter numbers would be times before 1973, and including them would slow down
@@ -110,9 +121,12 @@ function equalClause(field: Field, texts: readonly string[], context: QueryConte
   const [word = ''] = words;
   if (scoring === undefined || texts.length > 1 || !/^(?:true|false)$/.test(texts[0]!)) return clause;
   scoring.wanted.words(field, [word]);
-  const score = bestField(field, scoring, ({ values, statistics, frequency }) =>
-    values.flat().includes(word) ? weightOf(word, statistics, scoring) * frequency(1) : NO_MATCH,
-  );
+  const score = termScore(field, scoring, {
+    inValues: (values) => (values.flat().includes(word) ? [[word, 1]] : []),
+    inVector: () => [],
+    truth: texts[0] === 'true',
+    weightOf: (_, statistics) => weightOf(word, statistics, scoring),
+  });
   return { ...clause, score };
 }
 
@@ -135,7 +149,7 @@ export function wholeClause(
   const isWhole = (text: string): boolean => wanted.has(fold(text));
   const prefilters = texts.map((text) => {
     const ms = dateOf(text.toUpperCase());
-    return ms === undefined ? wordsPrefilter(field.name, context.analyzer.words(text)) : datePrefilter(field, [ms, ms]);
+    return ms === undefined ? wholePrefilter(field.name, context.analyzer.words(text)) : datePrefilter(field, [ms, ms]);
   });
   const asText = leafClause(
     field,

@@ -34,8 +34,10 @@ export interface SortKey {
   readonly isMissingFirst: boolean;
   /** No record of a part ranks above this value. Undefined if that is not known. */
   readonly bestIn?: ((part: Description) => number | undefined) | undefined;
-  /** Leaves out rows that rank below this value. Undefined if that takes their documents. */
-  readonly narrow?: ((table: Table, rows: Rows, limit: NonNullable<SortValue>) => Rows) | undefined;
+  /** As `valueOf` for the rows of a table, where that needs no document. */
+  readonly ofRows?: ((table: Table) => ((row: number, score: number) => SortValue) | undefined) | undefined;
+  /** The rows that rank above a value, or with `orEqual` not below it. Undefined if that takes their documents. */
+  readonly rowsAbove?: ((table: Table, rows: Rows, limit: SortValue, orEqual: boolean) => Rows) | undefined;
 }
 
 /** How hits are sorted. Ties are broken by the record's location, so that the order is total. */
@@ -94,16 +96,33 @@ function sortKey(asked: string, options: Options, nowMs: number, fields: Request
     return dates.hasFormat && typeof value === 'number' ? dates.print(value) : value;
   };
   const shared = { isDescending, compare: orderOf(field), isMissingFirst: missing === '_first', read, shown };
-  if (isScore) return { ...shared, name: '_score', valueOf: (_, score) => score };
+  if (isScore) return { ...shared, name: '_score', valueOf: (_, score) => score, ofRows: () => (_, score) => score };
   const { place, name } = fields.need(field);
-  const narrow: SortKey['narrow'] = (table, rows, limit) =>
-    table.select(field, ranksWith(limit, field, isDescending), rows);
+  const rowsAbove: SortKey['rowsAbove'] = (table, rows, limit, orEqual) =>
+    limit === null && orEqual ? rows : table.select(field, ranksAbove(limit, orEqual, field, isDescending), rows);
   const bestIn: SortKey['bestIn'] = (part) => extremeOf(part, field, isDescending);
-  if (place !== undefined) return { ...shared, name, valueOf: (document) => document[place], narrow, bestIn };
+  if (place !== undefined) return { ...shared, name, valueOf: (document) => document[place], rowsAbove, bestIn };
   const instead = missing === '_first' || missing === '_last' ? null : read(missing);
-  const isOwnValue = missing === '_last' && (mode === 'min' || mode === 'max');
   const ofDocument: SortKey['valueOf'] = (document) => chosen(field, document, mode) ?? instead;
-  return { ...shared, name, valueOf: ofDocument, ...(isOwnValue && { narrow, bestIn }) };
+  const ofRows: SortKey['ofRows'] = (table) => {
+    const [vector, other] = table.vectorsOf(field) ?? [];
+    if (field.isKeyword || other !== undefined || vector?.times?.inEachRow() === undefined) return undefined;
+    return (row) => {
+      const time = vector.timeAt(row);
+      return time.nanos === 0 ? time.ms : time;
+    };
+  };
+  // The best of a row's values decides, so the row ranks above a limit exactly if one of them does.
+  const isBestValue = missing === '_last' && mode === (isDescending ? 'max' : 'min');
+  const isOwnValue = missing === '_last' && (mode === 'min' || mode === 'max');
+  return {
+    ...shared,
+    name,
+    valueOf: ofDocument,
+    ofRows,
+    ...(isBestValue && { rowsAbove }),
+    ...(isOwnValue && { bestIn }),
+  };
 }
 
 const coarse = (value: NonNullable<SortValue>): Scalar => (typeof value === 'object' ? value.ms : value);
@@ -117,14 +136,16 @@ function orderOf({ isKeyword }: Field): SortKey['compare'] {
     finer(a) - finer(b);
 }
 
-/** Tests for values that are at least as good as `limit`. */
-function ranksWith(limit: NonNullable<SortValue>, field: Field, isDescending: boolean): LeafTest {
+/** Any value ranks above null. */
+function ranksAbove(limit: SortValue, orEqual: boolean, field: Field, isDescending: boolean): LeafTest {
   const compare = orderOf(field);
   const matches = (leaf: Leaf): boolean => {
     const value = sortValueOf(leaf, field);
-    return value !== undefined && compare(value, limit) * (isDescending ? 1 : -1) >= 0;
+    if (value === undefined || limit === null) return value !== undefined;
+    const order = compare(value, limit) * (isDescending ? 1 : -1);
+    return order > 0 || (order === 0 && orEqual);
   };
-  if (typeof limit === 'string') return { matches };
+  if (typeof limit === 'string' || limit === null) return { matches };
   const end = Number(coarse(limit));
   const numbers: Interval = isDescending ? [end, Infinity] : [-Infinity, end];
   return { matches, numbers, times: field.isKeyword ? undefined : numbers };

@@ -1,11 +1,11 @@
+import type { TermPattern } from '../../store/index.ts';
 import type { Analyzer } from '../../values/index.ts';
-import { isStopWord, type Leaf, valueWord, wordsOfLeaf } from '../../values/index.ts';
+import { compareTexts, isStopWord, type Leaf, valueWord, wordsOfLeaf } from '../../values/index.ts';
 import type { Document } from '../document/document.ts';
-import { type Field, leavesNamed, namesIn, singleField } from '../document/field.ts';
-import { maybe, wordsPrefilter } from '../query/prefilter.ts';
+import { type Field, leavesNamed, namesIn } from '../document/field.ts';
 import type { Rows } from '../table/rows.ts';
 import type { Table } from '../table/table.ts';
-import { wordCounts } from './word-counts.ts';
+import { NamedValues } from './named-values.ts';
 
 /** Maximum words counted for one prefix or fuzzy term; the alphabetically first are kept. */
 const VARIANTS_MAX = 50;
@@ -38,7 +38,10 @@ export class Wanted {
   readonly analyzer: Analyzer;
   readonly #fields = new Map<string, Field>();
   readonly #words = new Set<string>();
-  readonly #variants = new Map<string, (word: string) => boolean>();
+  readonly #variants = new Map<
+    string,
+    { readonly isVariant: (word: string) => boolean; readonly terms: string | TermPattern }
+  >();
 
   constructor(analyzer: Analyzer) {
     this.analyzer = analyzer;
@@ -53,9 +56,10 @@ export class Wanted {
     for (const word of words) this.#words.add(word);
   }
 
-  variants(field: Field, key: string, isVariant: (word: string) => boolean): void {
+  /** `terms`: the prefix or the pattern of the words that pass the test. */
+  variants(field: Field, key: string, isVariant: (word: string) => boolean, terms: string | TermPattern): void {
     this.#fields.set(field.name, field);
-    this.#variants.set(key, isVariant);
+    this.#variants.set(key, { isVariant, terms });
   }
 
   count(statistics: Statistics, document: Document): void {
@@ -67,26 +71,17 @@ export class Wanted {
       own.length += words.length;
       for (const word of new Set(words)) {
         if (this.#words.has(word)) add(own.words, word, 1);
-        for (const [key, isVariant] of this.#variants) if (isVariant(word)) addVariant(own, key, word, 1);
+        for (const [key, { isVariant }] of this.#variants) if (isVariant(word)) addVariant(own, key, word, 1);
       }
     }
   }
 
-  /** Counts consecutive rows. Returns false, and counts nothing, if they are better scanned. */
+  /** As `count` for each row, from terms and postings. Returns false, and counts nothing, if the table lacks values. */
   countRows(statistics: Statistics, table: Table, rows: Rows): boolean {
     const fields = [...this.#fields.values()];
-    if (fields.some((field) => table.lacks(field) || table.isSparse(field))) return false;
-    // Only the values tell which variants there are.
-    if (this.#variants.size > 0 || rows.length === 0)
-      for (const row of rows) this.count(statistics, table.document(row));
-    else {
-      const names = [...new Set(fields.flatMap((field) => table.names(field)))];
-      for (const name of names) {
-        // The index takes a name for a pattern, and includes nested fields.
-        const isExact = !name.includes('*') && !names.some((other) => other.startsWith(`${name}.`));
-        this.#countField(statistics, table, rows, name, isExact);
-      }
-    }
+    if (fields.some((field) => table.lacks(field))) return false;
+    for (const name of new Set(fields.flatMap((field) => table.names(field))))
+      this.#countField(statistics, table, rows, name);
     return true;
   }
 
@@ -95,19 +90,28 @@ export class Wanted {
     return this.analyzer.hasStems ? words.filter((word) => !isStopWord(word)) : words;
   };
 
-  #countField(statistics: Statistics, table: Table, rows: Rows, name: string, isExact: boolean): void {
-    const field = singleField(name, false);
-    if (table.vectorsOf(field)!.every(({ hasNumbers }) => hasNumbers)) return;
-    const counts = wordCounts(table, name, rows, this.analyzer.name, this.#countedWords).filter((count) => count > 0);
-    const own = counts.length === 0 ? undefined : entryOf(statistics, name);
+  #countField(statistics: Statistics, table: Table, rows: Rows, name: string): void {
+    const values = new NamedValues(table, name);
+    const { records, length } = values.sizeOf(rows);
+    const own = records === 0 ? undefined : entryOf(statistics, name);
     if (own === undefined) return;
-    own.records += counts.length;
-    own.length += counts.reduce((sum, count) => sum + count, 0);
+    own.records += records;
+    own.length += length;
     for (const word of this.#words) {
-      const prefilter = wordsPrefilter(name, [word]);
-      const test = { matches: (leaf: Leaf) => scoredWords(leaf, this.analyzer).includes(word) };
-      const { length } = table.select(field, test, rows, isExact ? prefilter : maybe(prefilter));
-      if (length > 0) add(own.words, word, length);
+      const { length: count } = values.rowsWith(word, rows);
+      if (count > 0) add(own.words, word, count);
+    }
+    for (const [key, { terms }] of this.#variants) {
+      const found = new Set<string>();
+      for (const vector of values.strings) {
+        let left = VARIANTS_MAX;
+        vector.terms!.each(terms, (postings, text) => {
+          if (left === 0 || isStopWord(text()) || vector.rowsWith(postings.textSet(), rows).length === 0) return;
+          found.add(text());
+          left--;
+        });
+      }
+      for (const word of found) addVariant(own, key, word, values.rowsWith(word, rows).length);
     }
   }
 }
@@ -139,8 +143,8 @@ function add(counts: Counts, word: string, count: number): void {
 function addVariant({ variants }: FieldStatistics, key: string, word: string, count: number): void {
   const counts = variants.get(key) ?? new Map<string, number>();
   variants.set(key, counts);
-  const isLater = (other: string): boolean => other >= word;
+  const isLater = (other: string): boolean => compareTexts(other, word) >= 0;
   if (counts.size === VARIANTS_MAX && ![...counts.keys()].some(isLater)) return;
   add(counts, word, count);
-  if (counts.size > VARIANTS_MAX) counts.delete([...counts.keys()].sort().at(-1)!);
+  if (counts.size > VARIANTS_MAX) counts.delete([...counts.keys()].sort(compareTexts).at(-1)!);
 }

@@ -1,5 +1,6 @@
+import { ZONE } from '../../store/index.ts';
 import type { Leaf } from '../../values/index.ts';
-import { extremesOf, type Numbers, ZONE } from './numbers.ts';
+import { extremesOf, type Numbers } from './numbers.ts';
 import { firstFrom, NO_ROWS, type Rows, scratch, sortedByGroup, union } from './rows.ts';
 import type { Vector } from './vector.ts';
 
@@ -49,7 +50,7 @@ function byBounds<Key>(
 ): { readonly runs: Group<Key>[]; readonly mixed: Rows } {
   const only = keyOfAll(...vector.bounds!);
   if (only !== undefined) return { runs: [[only, rows]], mixed: NO_ROWS };
-  const { zones } = vector;
+  const { mins, maxes } = vector.zones;
   const runs: Group<Key>[] = [];
   const mixed = scratch(rows.length);
   let count = 0;
@@ -65,10 +66,10 @@ function byBounds<Key>(
     start = end;
   };
   // Few rows skip most zones, and many need no search for the first row of each.
-  const areFew = 2 * rows.length < zones.length;
+  const areFew = rows.length < mins.length;
   for (let zone = Math.floor(rows[0]! / ZONE); zone * ZONE <= rows[rows.length - 1]!; zone++) {
     if (areFew) zone = Math.floor(rows[firstFrom(rows, zone * ZONE)]! / ZONE);
-    const next = keyOfAll(zones[2 * zone]!, zones[2 * zone + 1]!);
+    const next = keyOfAll(mins[zone]!, maxes[zone]!);
     if (next !== key) endRun(firstFrom(rows, zone * ZONE));
     key = next;
   }
@@ -87,16 +88,16 @@ function byValues<Key>(vectors: readonly Vector[], rows: Rows, grouping: Groupin
     const times = grouping.ofTime && vector.times;
     const own = times ?? vector;
     const { owners, positions } = own.valuesIn(rows);
-    const { codes, values } = times === undefined ? own.column : { codes: undefined, values: [] };
+    const codes = times === undefined ? own.codes : undefined;
     const ofNumber = times === undefined ? grouping.ofLeaf : grouping.ofTime!;
     const groupAt = (at: number): number =>
       numberOf(own.hasNumbers ? ofNumber(own.leaf(at) as number) : grouping.ofLeaf(own.leaf(at)));
     let groups: Int32Array;
-    if (codes !== undefined) groups = groupsByCode(positions, codes, values.length, groupAt);
+    if (codes !== undefined) groups = groupsByCode(positions, codes, own.distinctCount, groupAt);
     else if (own.hasNumbers)
       groups = groupsByNumber(
         positions,
-        own.numbers,
+        own.numbersAt(positions),
         ofNumber,
         numberOf,
         grouping.ofTime && commonKey(ofNumber, grouping),

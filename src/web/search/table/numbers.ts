@@ -1,4 +1,5 @@
 // Loops over a column of numbers. Each is a function of its own, which the compiler optimizes for just that loop.
+import { ZONE, type Zones } from '../../store/index.ts';
 import type { Interval } from './narrowing.ts';
 import { firstFrom, scratch } from './rows.ts';
 
@@ -6,9 +7,6 @@ export type Numbers = Int32Array | Float64Array;
 
 /** Values between `min` and `max` match, and so do `first` and `last`, which are these ends or NaN. */
 export type Limits = readonly [min: number, max: number, first: number, last: number];
-
-/** Values of a zone. Times mostly ascend, so a range has most zones wholly inside or outside. */
-export const ZONE = 512;
 
 /** NaN if one of the values is. */
 export function extremesOf(numbers: Numbers, positions: Int32Array, from: number, to: number): Interval {
@@ -23,43 +21,28 @@ export function extremesOf(numbers: Numbers, positions: Int32Array, from: number
   return [min, max];
 }
 
-/** The smallest and the largest value of each zone. All values must be finite. */
-export function zonesOf(numbers: Numbers): Float64Array {
-  const zones = new Float64Array(2 * Math.ceil(numbers.length / ZONE));
-  for (let from = 0; from < numbers.length; from += ZONE) {
-    let min = numbers[from]!;
-    let max = min;
-    for (let at = from, to = Math.min(numbers.length, from + ZONE); at < to; at++) {
-      if (numbers[at]! < min) min = numbers[at]!;
-      if (numbers[at]! > max) max = numbers[at]!;
-    }
-    zones[(2 * from) / ZONE] = min;
-    zones[(2 * from) / ZONE + 1] = max;
-  }
-  return zones;
-}
-
 /** The owners of those of the ascending positions whose values match. */
 export function between(
   positions: Int32Array,
   owners: Int32Array,
-  numbers: Numbers,
-  zones: Float64Array,
+  numbersAt: (positions: Int32Array) => Numbers,
+  { mins, maxes }: Zones,
   limits: Limits,
 ): Int32Array {
   const [min, max] = limits;
   const kindOf = (zone: number): 'all' | 'none' | 'some' => {
-    if (zones[2 * zone + 1]! < min || zones[2 * zone]! > max) return 'none';
-    return zones[2 * zone]! > min && zones[2 * zone + 1]! < max ? 'all' : 'some';
+    if (maxes[zone]! < min || mins[zone]! > max) return 'none';
+    return mins[zone]! > min && maxes[zone]! < max ? 'all' : 'some';
   };
   const found = scratch(positions.length);
   let count = 0;
   for (let from = 0; from < positions.length;) {
     let zone = Math.floor(positions[from]! / ZONE);
     const kind = kindOf(zone++);
-    while (2 * zone < zones.length && kindOf(zone) === kind) zone++;
+    while (zone < mins.length && kindOf(zone) === kind) zone++;
     const to = firstFrom(positions, zone * ZONE);
-    if (kind === 'some') count = addMatches(positions, owners, numbers, limits, from, to, found, count);
+    if (kind === 'some')
+      count = addMatches(positions, owners, numbersAt(positions.subarray(from, to)), limits, from, to, found, count);
     else if (kind === 'all') {
       found.set(owners.subarray(from, to), count);
       count += to - from;

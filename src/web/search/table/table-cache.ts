@@ -6,11 +6,12 @@ import { Table } from './table.ts';
 /** A table that no search has used for this long is forgotten, since its part may be deleted. */
 const KEPT_MS = 600_000;
 
-/** The tables of one thread, with the columns and words that searches have read. */
+/** The tables of one thread, with the columns and terms that searches have read. */
 export class TableCache implements TextCache {
   readonly #tables: LRUCache<string, { readonly table: Table }>;
   /** By topic and field. */
   readonly #texts: LRUCache<string, { readonly texts: FieldTexts }>;
+  #lastUsed: Table | undefined;
 
   constructor(bytesMax: number) {
     this.#tables = new LRUCache({ maxSize: bytesMax, ttl: KEPT_MS });
@@ -23,6 +24,8 @@ export class TableCache implements TextCache {
     const { partition, path } = part;
     const table =
       this.#tables.get(path)?.table ?? new Table({ topic, partition, path, description: describePart(path) }, this);
+    if (table !== this.#lastUsed) this.#lastUsed?.forgetResults();
+    this.#lastUsed = table;
     table.open(check);
     try {
       return work(table);
@@ -43,6 +46,8 @@ export class TableCache implements TextCache {
   }
 
   forgetUnused(): void {
+    this.#lastUsed?.forgetResults();
+    this.#lastUsed = undefined;
     this.#texts.purgeStale();
     this.#tables.purgeStale();
   }

@@ -21,8 +21,6 @@ const ANY_VALUE: LeafTest = { matches: () => true, isAlwaysTrue: true };
 const VECTOR_BYTES = 1_000;
 /** The number of values after which a search checks whether it should go on. */
 const TICKS = 256;
-/** Looking into this many columns takes as long as decoding one value of a record. */
-const SPARSE_RATIO = 10;
 
 /** A table lacks values of a field, because they exceeded a limit of columns. */
 export class GapError extends Error {}
@@ -55,6 +53,7 @@ export class Table implements StoredLeaves, VectorOwner {
   readonly #whole = new Set<FieldNames['covers']>();
   /** Each bucket of an aggregation asks for the same ones. */
   readonly #ofField = new Map<Field, readonly Vector[] | undefined>();
+  #results = new WeakMap<object, Map<object, unknown>>();
   #isAltered = false;
   #file: PartFile | undefined;
   #check = (): void => {};
@@ -69,12 +68,14 @@ export class Table implements StoredLeaves, VectorOwner {
       this.#isAltered ||= isAltered === true;
       const isKnown = gap === 'names' && hasDots !== true && isAltered !== true;
       if (gap !== undefined || isAltered) this.#gaps.push({ name, known: isKnown ? fields.map(([own]) => own) : [] });
-      const vectorOf = (kind: Vector['kind'], times?: Vector): Vector | undefined => {
+      const vectorOf = (kind: Vector['kind'], times?: Vector, nanos?: Vector): Vector | undefined => {
         const chunk = columns[kind];
-        return chunk && new Vector(this, path, kind, chunk, times);
+        return chunk && new Vector(this, path, kind, chunk, times, nanos);
       };
       const own = VALUE_KINDS.flatMap((kind) =>
-        kind === 'object' ? [] : (vectorOf(kind, kind === 'string' ? vectorOf('micros') : undefined) ?? []),
+        kind === 'object'
+          ? []
+          : ((kind === 'string' ? vectorOf(kind, vectorOf('micros'), vectorOf('nanos')) : vectorOf(kind)) ?? []),
       );
       this.sizeBytes += own.length * VECTOR_BYTES;
       if (own.length > 0) this.#vectors.set(name, [...(this.#vectors.get(name) ?? []), ...own]);
@@ -98,6 +99,15 @@ export class Table implements StoredLeaves, VectorOwner {
     this.#ticks = 0;
   }
 
+  /** Computes a result once for an object of a query and one of this table, as long as no other table is used. */
+  remember<Result>(query: object, subject: object, compute: () => Result): Result {
+    return this.#results.getOrInsertComputed(query, () => new Map()).getOrInsertComputed(subject, compute) as Result;
+  }
+
+  forgetResults(): void {
+    this.#results = new WeakMap();
+  }
+
   file(): PartFile {
     this.#file ??= new PartFile(this.source.path);
     return this.#file;
@@ -118,7 +128,7 @@ export class Table implements StoredLeaves, VectorOwner {
   }
 
   offsetOf(row: number): number {
-    return this.#offsets === undefined ? this.source.description.first + row : this.#offsets.numbers[row]!;
+    return this.#offsets === undefined ? this.source.description.first + row : (this.#offsets.leaf(row) as number);
   }
 
   place(row: number): Place {
@@ -162,20 +172,14 @@ export class Table implements StoredLeaves, VectorOwner {
     });
   }
 
-  /** Whether rows have so few of a field's names that decoding a record is faster than to look into each column. */
-  isSparse(field: Field): boolean {
-    const vectors = (this.lacks(field) ? undefined : this.vectorsOf(field)) ?? [];
-    const valuesInRow = vectors.reduce((sum, { count }) => sum + count, 0) / this.rowCount;
-    return vectors.length > SPARSE_RATIO * (valuesInRow + 4);
-  }
-
   names(field: FieldNames): readonly string[] {
     if (!this.#whole.has(field.covers) && this.lacks(field)) throw gapIn(field);
     this.#whole.add(field.covers);
     return this.#storedNames(field);
   }
 
-  #storedNames({ covers }: Pick<FieldNames, 'covers'>): readonly string[] {
+  #storedNames({ name: own, covers, isSingle }: FieldNames): readonly string[] {
+    if (isSingle === true) return this.#vectors.has(own) ? [own] : [];
     const names =
       this.#covered.get(covers) ?? [...this.#vectors.keys()].filter((name) => !name.startsWith('_') && covers(name));
     this.#covered.set(covers, names);
@@ -194,6 +198,12 @@ export class Table implements StoredLeaves, VectorOwner {
   /** All values of a field; undefined if they are computed for each record. */
   vectorsOf(field: Field): readonly Vector[] | undefined {
     return this.#ofField.getOrInsertComputed(field, this.#findVectors);
+  }
+
+  /** The column of a field that has no other values than one string with terms in some of the rows. */
+  onlyTexts(field: Field): Vector | undefined {
+    const [first, second] = this.lacks(field) ? [] : this.vectorsOf(field)!;
+    return second === undefined && first?.hasPlainTexts && first.hasTerms ? first : undefined;
   }
 
   readonly #findVectors = (field: Field): readonly Vector[] | undefined => {
@@ -227,8 +237,9 @@ export class Table implements StoredLeaves, VectorOwner {
     if (rows.length === 0 || prefilter.kind === 'none') return NO_ROWS;
     if (prefilter.kind === 'maybe') return this.candidates(prefilter.of, rows);
     if (prefilter.kind === 'and') return prefilter.of.reduce((left, each) => this.candidates(each, left), rows);
-    if (prefilter.kind === 'or') return unionOf(prefilter.of.map((each) => this.candidates(each, rows)));
-    if (prefilter.kind !== 'words' && prefilter.kind !== 'vocabulary') return rows;
+    if (prefilter.kind === 'or' || prefilter.kind === 'atLeast')
+      return unionOf(prefilter.of.map((each) => this.candidates(each, rows)));
+    if (prefilter.kind !== 'words' && prefilter.kind !== 'pattern') return rows;
     const field = { name: prefilter.field, covers: coverTest(prefilter.field) };
     const isLacking = this.lacks(field);
     const names = [...this.#storedNames(field), ...(isLacking ? [REST] : [])];

@@ -1,25 +1,33 @@
+import { isoTimeText } from '../../../base/index.ts';
 import { exactNumber } from '../../../decoding/index.ts';
 import {
   type Chunk,
   type Column,
-  type Found,
+  eitherSet,
+  type Frequencies,
   firstNumbers,
   type Kind,
-  lookedUp,
-  MANY,
+  NO_TEXTS,
   type PartFile,
   type Path,
-  Texts,
-  Words,
+  type Placement,
+  setWithout,
+  sizeOfSet,
+  Terms,
+  type TextSet,
+  textSetOf,
+  textsInSet,
+  type Zones,
 } from '../../store/index.ts';
 import { DATE_MARK, type Leaf } from '../../values/index.ts';
-import { type Prefilter, UNKNOWN } from '../query/prefilter.ts';
-import { KeptWords } from './kept-words.ts';
-import { type Interval, intervalsOf, isAlways, textsOf } from './narrowing.ts';
-import { between, type Numbers, zonesOf } from './numbers.ts';
+import { type Prefilter, UNKNOWN, type WordsPrefilter } from '../query/prefilter.ts';
+import { type Interval, intervalsOf, isAlways } from './narrowing.ts';
+import { NumberColumn } from './number-column.ts';
+import { between, type Numbers } from './numbers.ts';
 import {
   firstFrom,
   intersection,
+  isRun,
   NO_ROWS,
   type Rows,
   scratch,
@@ -28,6 +36,7 @@ import {
   unionOf,
   without,
 } from './rows.ts';
+import { type MatchedTerms, TermMatcher } from './term-matches.ts';
 
 /** A condition on the values of a field. Only `matches` decides; the rest saves calling it for most values. */
 export interface LeafTest {
@@ -36,12 +45,16 @@ export interface LeafTest {
   readonly numbers?: Interval | undefined;
   /** The same for dates, in milliseconds. */
   readonly times?: Interval | undefined;
+  /** Cheaper than `matches`, for the texts that the terms of the prefilter leave in doubt. */
+  readonly decidesDoubt?: (leaf: Leaf) => boolean;
   readonly isAlwaysTrue?: boolean;
 }
 
 /** Up to this many intervals or codes are each looked for in a pass of their own. */
 const PASSES_MAX = 4;
 const UNTESTED = 2;
+/** A dictionary up to this size is read as fast as the codes. */
+const SMALL_DICTIONARY = 4_096;
 
 /** What a vector needs of its table. */
 export interface VectorOwner {
@@ -51,9 +64,10 @@ export interface VectorOwner {
   reserve(bytes: number): void;
   /** Counts values that are looked at one by one, or as much other work. May throw to end the work. */
   tick(count?: number): void;
+  remember<Result>(query: object, subject: object, compute: () => Result): Result;
 }
 
-/** The values of one kind that a field has in a table. Its column and its words are read when they are first needed. */
+/** The values of one kind that a field has in a table. Its column and its terms are read when they are first needed. */
 export class Vector {
   readonly kind: Kind;
   /** The same values as milliseconds, if they are strings that are all dates. */
@@ -62,17 +76,19 @@ export class Vector {
   readonly #path: Path;
   readonly #chunk: Chunk;
   #column: Column | undefined;
-  #words: KeptWords | undefined;
-  #numbers: Numbers | undefined;
-  #zones: Float64Array | undefined;
+  readonly #nanos: Vector | undefined;
+  #placement: Placement | undefined;
+  #matcher: TermMatcher | undefined;
+  #numbers: NumberColumn | undefined;
   #byCode: ReturnType<typeof sortedByGroup> | undefined;
   #passes = 0;
   readonly #notes = new Map<string, Float64Array>();
   #known: Leaf[] | undefined;
 
-  constructor(owner: VectorOwner, path: Path, kind: Kind, chunk: Chunk, times?: Vector) {
+  constructor(owner: VectorOwner, path: Path, kind: Kind, chunk: Chunk, times?: Vector, nanos?: Vector) {
     this.kind = kind;
     this.times = times;
+    this.#nanos = nanos;
     this.#owner = owner;
     this.#path = path;
     this.#chunk = chunk;
@@ -81,18 +97,70 @@ export class Vector {
   get column(): Column {
     if (this.#column === undefined) {
       this.#column = this.#owner.file().column(this.#path, this.#chunk);
-      // With the starts of its texts and rows, which are made on demand.
-      const { values } = this.#chunk;
-      const starts =
-        (this.#column.values instanceof Texts ? this.#column.values.length : 0) +
-        (this.#isOneForEachRow ? 0 : values + this.#owner.rowCount);
-      this.#owner.reserve(this.#columnBytes + 4 * starts);
+      const isTexts = this.#chunk.type === 'BYTE_ARRAY';
+      this.#owner.reserve(this.#chunk.uncompressedLength + (isTexts ? 4 * this.distinctCount : 0) + this.#startsBytes);
     }
     return this.#column;
   }
 
-  get #columnBytes(): number {
-    return this.#chunk.hasDeltas ? 8 * this.count : this.#chunk.uncompressedLength;
+  /** Reads no texts. Not for a vector that has neither a dictionary nor more or fewer values than rows. */
+  get #places(): Placement {
+    const section = this.#chunk.placement;
+    if (section === undefined || (this.#placement === undefined && this.#column !== undefined)) return this.column;
+    if (this.#placement === undefined) {
+      this.#placement = this.#owner.file().placement(this.#path, this.#chunk);
+      this.#owner.reserve(section.uncompressedLength + this.#startsBytes);
+    }
+    return this.#placement;
+  }
+
+  /** The memory of the rows of values and the values of rows, which are made on demand. */
+  get #startsBytes(): number {
+    return this.#isOneForEachRow ? 0 : 4 * (this.count + this.#owner.rowCount);
+  }
+
+  /** See `Placement.codes`. */
+  get codes(): Placement['codes'] {
+    return this.#chunk.dictionary && this.#places.codes;
+  }
+
+  /** The length of `Column.values`. */
+  get distinctCount(): number {
+    return this.#chunk.dictionary?.[0] ?? this.count;
+  }
+
+  get hasTerms(): boolean {
+    return this.#chunk.terms !== undefined;
+  }
+
+  get terms(): Terms | undefined {
+    return this.hasTerms ? this.#termMatcher.terms : undefined;
+  }
+
+  get #termMatcher(): TermMatcher {
+    const owner = this.#owner;
+    this.#matcher ??= new TermMatcher(
+      new Terms(this.#chunk, {
+        read(section) {
+          owner.tick(section.length >> 8);
+          return owner.file().bytesOf(section);
+        },
+        reserve: (bytes) => owner.reserve(bytes),
+        tick: (count) => owner.tick(count),
+      }),
+      (prefilter, compute) => owner.remember(prefilter, this, compute),
+    );
+    return this.#matcher;
+  }
+
+  /** Only if it `hasTerms`. */
+  frequenciesOf(phrase: WordsPrefilter): Frequencies {
+    return this.#termMatcher.frequenciesOf(phrase);
+  }
+
+  /** The terms of a pattern or a lone prefix. Only if it `hasTerms`. */
+  termsMatching(prefilter: Prefilter): MatchedTerms {
+    return this.#termMatcher.termsMatching(prefilter);
   }
 
   /** Frees the strings that were decoded. */
@@ -114,10 +182,7 @@ export class Vector {
   }
 
   get hasDates(): boolean {
-    return (
-      this.times !== undefined ||
-      (this.#chunk.words !== undefined && this.#readWords().find([DATE_MARK], false).texts.length > 0)
-    );
+    return this.times !== undefined || this.terms?.postingsOf(DATE_MARK) !== undefined;
   }
 
   /** The smallest and the largest number, if they are known. */
@@ -129,27 +194,37 @@ export class Vector {
 
   /** All values, if it `hasNumbers`. */
   get numbers(): Numbers {
-    if (this.#numbers !== undefined) return this.#numbers;
-    const { codes } = this.column;
-    let values = this.column.values as Numbers;
-    // Times are needed only in this form, and `leaf` never takes them from the column.
-    if (this.kind === 'micros') values = toMilliseconds(values as Float64Array);
-    this.#numbers =
-      codes === undefined
-        ? values
-        : lookedUp<Numbers>(values, codes, values instanceof Int32Array ? Int32Array : Float64Array);
-    if (this.kind === 'micros' && this.#isOneForEachRow) {
-      this.#owner.reserve(-this.#columnBytes);
-      this.#column = undefined;
-    }
-    if (this.#numbers !== this.#column?.values) this.#owner.reserve(this.#numbers.byteLength);
+    return this.#numberColumn.all();
+  }
+
+  /** As `numbers`, but only the values at these ascending positions are valid. */
+  numbersAt(positions: Int32Array): Numbers {
+    return this.#numberColumn.at(positions);
+  }
+
+  /** Only if it has `bounds`. */
+  get zones(): Zones {
+    return this.#numberColumn.zones;
+  }
+
+  get #numberColumn(): NumberColumn {
+    const { zones } = this.#chunk;
+    this.#numbers ??= new NumberColumn({
+      count: this.count,
+      isMicros: this.kind === 'micros',
+      column: () => this.column,
+      storedZones: zones && (() => this.#owner.file().zones(zones)),
+      reserve: (bytes) => this.#owner.reserve(bytes),
+    });
     return this.#numbers;
   }
 
-  /** See `zonesOf`. Only if it has `bounds`. */
-  get zones(): Float64Array {
-    this.#zones ??= zonesOf(this.numbers);
-    return this.#zones;
+  /** The time at a position with all its digits, if it has `times`. Reads no texts. */
+  timeAt(position: number): { readonly ms: number; readonly nanos: number } {
+    const micros = this.times!.#numberColumn.exactAt(position);
+    const ms = Math.floor(micros / 1_000);
+    const nanos = this.#nanos === undefined ? 0 : this.#nanos.#numberColumn.exactAt(position);
+    return { ms, nanos: 1_000 * (micros - 1_000 * ms) + nanos };
   }
 
   /** This vector as all values of a field, if each row has exactly one. */
@@ -164,7 +239,7 @@ export class Vector {
   /** The value at a position that `valuesIn` gives. */
   leaf(at: number): Leaf {
     this.#owner.tick();
-    if (this.kind === 'micros') return this.numbers[at]!;
+    if (this.kind === 'micros' || this.#chunk.hasDeltas) return this.#numberColumn.valueAt(at);
     const { codes, values } = this.column;
     if (codes === undefined) return this.#leafOf(at);
     const code = codes[at]!;
@@ -176,7 +251,7 @@ export class Vector {
 
   addLeaves(row: number, leaves: Leaf[]): void {
     if (this.#isOneForEachRow) leaves.push(this.leaf(row));
-    else for (let { starts } = this.column, at = starts[row]!; at < starts[row + 1]!; at++) leaves.push(this.leaf(at));
+    else for (let { starts } = this.#places, at = starts[row]!; at < starts[row + 1]!; at++) leaves.push(this.leaf(at));
   }
 
   #leafOf(position: number): Leaf {
@@ -188,7 +263,7 @@ export class Vector {
 
   /** The positions of all values of these rows, and the row of each. */
   valuesIn(rows: Rows): { readonly positions: Int32Array; readonly owners: Int32Array } {
-    return this.#isOneForEachRow ? { positions: rows, owners: rows } : spread(rows, this.column.starts);
+    return this.#isOneForEachRow ? { positions: rows, owners: rows } : spread(rows, this.#places.starts);
   }
 
   /** The rows that have a matching value. `prefilter` is that of the test. */
@@ -200,7 +275,10 @@ export class Vector {
       const inside = times.#within(test.times, () => false, rows);
       // In the first and the last millisecond, the finer digits of the text decide.
       const atEnds = test.times.map((ms) => times.#within([ms, ms], () => true, rows)).reduce(union);
-      return union(inside, this.#testEach(test, atEnds));
+      return union(
+        inside,
+        this.#filter(atEnds, (at) => test.matches(isoTimeText(this.timeAt(at)))),
+      );
     }
     if (this.hasNumbers && test.numbers !== undefined && this.bounds !== undefined)
       return this.#within(test.numbers, test.matches, rows);
@@ -209,89 +287,120 @@ export class Vector {
         test,
         this.#among(intervalsOf(prefilter, kind === 'boolean' ? 'booleans' : 'numbers'), rows),
       );
-    const found = textsOf(prefilter, this.#chunk.words && this.#readWords);
-    if (found !== undefined) return this.#withTexts(test, found, rows);
-    const areDates = times !== undefined && this.#chunk.words === undefined;
-    return this.#testEach(test, areDates ? times.#among(intervalsOf(prefilter, 'times'), rows) : rows);
+    if (this.hasTerms && prefilter !== UNKNOWN) return this.#selectTexts(test, rows, prefilter);
+    // Dates have no terms.
+    return this.#testEach(
+      test,
+      times === undefined || this.hasTerms ? rows : times.#among(intervalsOf(prefilter, 'times'), rows),
+    );
   }
 
-  /**
-   * Raises the limit of each row that has the word to the score at its entry in `Words.lengthsWith`. Unless the vector
-   * `isAlone` in its field, the row can have the word more often.
-   */
-  raiseByWord(limits: Float64Array, rows: Rows, word: string, scores: Float64Array, isAlone: boolean): void {
-    const lengths = this.#chunk.words && this.#readWords().words.lengthsWith(word);
-    if (lengths === undefined) return;
-    const { positions, owners } = this.valuesIn(rows);
-    const codes = this.#chunk.dictionary && this.column.codes;
-    const own = isAlone && this.hasPlainTexts ? scores : scores.map((_, at) => (at === 0 ? 0 : scores[MANY]!));
-    for (let index = 0, at = 0; index < positions.length; index++) {
-      while (rows[at] !== owners[index]) at++;
-      const position = positions[index]!;
-      limits[at] = Math.max(limits[at]!, own[lengths[codes === undefined ? position : codes[position]!]!]!);
+  /** The rows that match by their terms, and those that the terms leave in doubt. Only if it `hasPlainTexts` and `hasTerms`. */
+  selectByTerms(prefilter: Prefilter, rows: Rows): { readonly sure: Rows; readonly doubtful: Rows } {
+    const { possible, sure } = this.#termMatcher.matches(prefilter);
+    return { sure: this.rowsWith(sure, rows), doubtful: this.rowsWith(setWithout(possible, sure), rows) };
+  }
+
+  /** Those of the rows that have one of the texts. */
+  rowsWith(texts: TextSet, rows: Rows): Rows {
+    const size = sizeOfSet(texts);
+    if (size === 0 || rows.length === 0) return NO_ROWS;
+    this.#owner.tick(rows.length >> 10);
+    if (size === this.distinctCount && this.#isOneForEachRow) return rows;
+    const { codes } = this;
+    if (codes === undefined && size < rows.length) {
+      const positions = textsInSet(texts, size);
+      return intersection(
+        rows,
+        this.#isOneForEachRow ? positions : distinct(lookedUpRows(this.#places.owners, positions)),
+      );
     }
+    if (codes !== undefined && size <= PASSES_MAX && this.#isSortedByCode(rows)) {
+      const { sorted, ends } = this.#byCode!;
+      const lists = Array.from(textsInSet(texts, size), (code) => sorted.subarray(ends[code - 1] ?? 0, ends[code]));
+      return intersection(rows, unionOf(lists));
+    }
+    if (codes !== undefined && this.#isOneForEachRow && isRun(rows))
+      return runWith(texts, codes, rows[0]!, rows.length);
+    const { positions, owners } = this.valuesIn(rows);
+    return distinct(ownersWith(texts, codes, positions, owners), rows, owners);
+  }
+
+  /** The texts of the values at some positions. */
+  textsAt(positions: Int32Array): Int32Array {
+    const { codes } = this;
+    return codes === undefined ? positions : lookedUpRows(codes, positions);
+  }
+
+  /** The text of each row, or `distinctCount` if it has none. Only if it `hasPlainTexts`. */
+  textOfEach(rows: Rows): Int32Array {
+    if (this.#isOneForEachRow) return this.textsAt(rows);
+    const { starts, codes } = this.#places;
+    const texts = new Int32Array(rows.length).fill(this.distinctCount);
+    for (let index = 0; index < rows.length; index++) {
+      const at = starts[rows[index]!]!;
+      if (at < starts[rows[index]! + 1]!) texts[index] = codes === undefined ? at : codes[at]!;
+    }
+    return texts;
+  }
+
+  /** The row of each value, in the order of their texts. With a dictionary, `ends` has the end of each text's rows. */
+  get rowsByText(): { readonly sorted: Int32Array; readonly ends?: Int32Array } {
+    if (this.#byCode !== undefined) return this.#byCode;
+    const owners = this.#isOneForEachRow ? firstNumbers(this.count) : this.#places.owners;
+    const { codes } = this;
+    if (codes === undefined) return { sorted: owners };
+    this.#byCode = sortedByGroup(owners, codes, this.distinctCount);
+    this.#owner.reserve(this.#byCode.sorted.byteLength + this.#byCode.ends.byteLength);
+    return this.#byCode;
   }
 
   /** A number for each of `Column.values` that later searches can use again. It is 0 until the caller has set it. */
   notes(name: string): Float64Array {
     if (!this.#notes.has(name)) {
-      this.#notes.set(name, new Float64Array(this.column.values.length));
-      this.#owner.reserve(8 * this.column.values.length);
+      this.#notes.set(name, new Float64Array(this.distinctCount));
+      this.#owner.reserve(8 * this.distinctCount);
     }
     return this.#notes.get(name)!;
   }
 
-  readonly #readWords = (): KeptWords => {
-    if (this.#words === undefined) {
-      const words = new Words(this.#chunk, (section) => {
-        this.#owner.tick(section.length >> 6);
-        return this.#owner.file().bytesOf(section);
+  #selectTexts(test: LeafTest, rows: Rows, prefilter: Prefilter): Rows {
+    const { possible, sure } = this.#termMatcher.matches(prefilter);
+    const doubts = setWithout(possible, sure);
+    if (doubts === NO_TEXTS || test.isAlwaysTrue === true) return this.rowsWith(possible, rows);
+    const matches = test.decidesDoubt ?? test.matches;
+    if (this.#chunk.dictionary !== undefined && this.distinctCount <= Math.min(SMALL_DICTIONARY, rows.length)) {
+      const confirmed = textsInSet(doubts).filter((code) => {
+        this.#owner.tick();
+        return matches(this.#leafOf(code));
       });
-      this.#words = new KeptWords(words, 2 * this.count, (bytes) => this.#owner.reserve(bytes));
+      return this.rowsWith(eitherSet(sure, textSetOf(confirmed, this.distinctCount)), rows);
     }
-    return this.#words;
-  };
-
-  #withTexts(test: LeafTest, { texts, sure }: Found, rows: Rows): Rows {
-    if (texts.length === 0) return NO_ROWS;
-    const unsure = sure === texts || test.isAlwaysTrue === true ? NO_ROWS : without(texts, sure);
-    const size = this.#chunk.dictionary?.[0];
-    if (size !== undefined && texts.length <= PASSES_MAX && this.#isSortedByCode(rows)) {
-      const { sorted, ends } = this.#byCode!;
-      const codes = texts.filter((code) => !unsure.includes(code) || test.matches(this.#leafOf(code)));
-      const lists = Array.from(codes, (code) => sorted.subarray(ends[code - 1] ?? 0, ends[code]));
-      return intersection(rows, unionOf(lists));
-    }
-    if (size !== undefined) {
-      const verdicts = new Uint8Array(size);
-      for (const code of texts) verdicts[code] = 1;
-      for (const code of unsure) verdicts[code] = UNTESTED;
-      return this.#withVerdicts(test, verdicts, rows);
-    }
-    const rowsOf = (positions: Int32Array): Rows =>
-      intersection(rows, this.#isOneForEachRow ? positions : distinct(lookedUpRows(this.column.owners, positions)));
-    return unsure.length === 0 ? rowsOf(texts) : union(rowsOf(sure), this.#testEach(test, rowsOf(unsure)));
+    const found = this.rowsWith(sure, rows);
+    const doubtful = this.rowsWith(doubts, rows);
+    return union(found, this.#testEach({ matches }, this.hasPlainTexts ? doubtful : without(doubtful, found)));
   }
 
   /** Sorting the rows by their codes costs about three passes over the column, so it waits until these were made. */
   #isSortedByCode(rows: Rows): boolean {
-    if (this.#path.includes(null)) return false;
+    if (this.#path.includes(null) || this.distinctCount > SMALL_DICTIONARY) return false;
     this.#passes += rows.length / this.#owner.rowCount;
-    if (this.#byCode === undefined && this.#passes > 2) {
-      const owners = this.#isOneForEachRow ? firstNumbers(this.count) : this.column.owners;
-      this.#byCode = sortedByGroup(owners, this.column.codes!, this.column.values.length);
-      this.#owner.reserve(this.#byCode.sorted.byteLength + this.#byCode.ends.byteLength);
-    }
-    return this.#byCode !== undefined;
+    return this.#passes > 2 && this.rowsByText.ends !== undefined;
   }
 
   #testEach(test: LeafTest, rows: Rows): Rows {
     if (rows.length === 0) return rows;
     const size = this.#chunk.dictionary?.[0];
     if (size !== undefined) return this.#withVerdicts(test, new Uint8Array(size).fill(UNTESTED), rows);
+    return this.#filter(rows, (at) => test.matches(this.leaf(at)));
+  }
+
+  /** The rows with a value whose position passes the test. */
+  #filter(rows: Rows, isMatch: (at: number) => boolean): Rows {
+    if (rows.length === 0) return rows;
     const { positions, owners } = this.valuesIn(rows);
     return distinct(
-      owners.filter((_, index) => test.matches(this.leaf(positions[index]!))),
+      owners.filter((_, index) => isMatch(positions[index]!)),
       rows,
       owners,
     );
@@ -314,14 +423,9 @@ export class Vector {
     // The furthest end so far, which makes overlapping intervals as good as separate ones.
     const ends = Float64Array.from(intervals, ([, max]) => max);
     for (let at = 1; at < ends.length; at++) ends[at] = Math.max(ends[at]!, ends[at - 1]!);
-    const { numbers } = this;
-    const { positions, owners } = this.valuesIn(rows);
     const isIn = (value: number): boolean => (intervals[firstFrom(ends, value)]?.[0] ?? Number.NaN) <= value;
-    return distinct(
-      owners.filter((_, index) => isIn(numbers[positions[index]!]!)),
-      rows,
-      owners,
-    );
+    const { numbers } = this;
+    return this.#filter(rows, (at) => isIn(numbers[at]!));
   }
 
   #within([min, max]: Interval, matches: (value: number) => boolean, rows: Rows): Rows {
@@ -332,12 +436,38 @@ export class Vector {
     const included = (end: number): number => (end >= least && end <= most && matches(end) ? end : Number.NaN);
     const { positions, owners } = this.valuesIn(rows);
     const limits = [min, max, included(min), included(max)] as const;
-    return distinct(between(positions, owners, this.numbers, this.zones, limits), rows, owners);
+    return distinct(
+      between(positions, owners, (some) => this.numbersAt(some), this.zones, limits),
+      rows,
+      owners,
+    );
   }
 }
 
 // Each loop is a function of its own, which the compiler optimizes for just that loop. Conditions are added instead of
 // branched on, because the processor cannot predict them.
+
+function runWith(texts: TextSet, codes: Uint8Array | Uint16Array, first: number, length: number): Rows {
+  const found = scratch(length);
+  let count = 0;
+  for (let row = first, end = first + length; row < end; row++) {
+    const code = codes[row]!;
+    found[count] = row;
+    count += (texts[code >> 5]! >>> code) & 1;
+  }
+  return found.slice(0, count);
+}
+
+function ownersWith(texts: TextSet, codes: Placement['codes'], positions: Int32Array, owners: Int32Array): Int32Array {
+  const found = scratch(positions.length);
+  let count = 0;
+  for (let index = 0; index < positions.length; index++) {
+    const text = codes === undefined ? positions[index]! : codes[positions[index]!]!;
+    found[count] = owners[index]!;
+    count += (texts[text >> 5]! >>> text) & 1;
+  }
+  return found.slice(0, count);
+}
 
 /** Tests equal values only once. */
 function withCodes(
@@ -382,14 +512,8 @@ function distinct(found: Int32Array, rows?: Rows, owners = found): Rows {
   return found.subarray(0, count);
 }
 
-function lookedUpRows(owners: Int32Array, positions: Int32Array): Int32Array {
+function lookedUpRows(owners: Int32Array | Uint16Array | Uint8Array, positions: Int32Array): Int32Array {
   const rows = new Int32Array(positions.length);
   for (let at = 0; at < rows.length; at++) rows[at] = owners[positions[at]!]!;
   return rows;
-}
-
-/** Converts the times in place. */
-function toMilliseconds(micros: Float64Array): Float64Array {
-  for (let at = 0; at < micros.length; at++) micros[at] = Math.floor(micros[at]! / 1_000);
-  return micros;
 }

@@ -1,4 +1,4 @@
-import { decodeDeltas } from './deltas.ts';
+import { Deltas } from './deltas.ts';
 import { withoutCodes } from './dictionary.ts';
 import { bitWidth, type ColumnData, decodeRun, type Levels } from './levels.ts';
 import { type Chunk, decodePlain, pageContent, type Values } from './pages.ts';
@@ -12,37 +12,33 @@ export function firstNumbers(length: number): Int32Array {
   return counting.subarray(0, length);
 }
 
-/** A column that was read from its file. Its levels are decoded when they are first used. */
-export class Column {
+/** Which rows the values of a column are in, and their codes. Its levels are decoded when they are first used. */
+export class Placement {
   readonly #chunk: Chunk;
   readonly #depth: number;
   readonly #rowCount: number;
   readonly #runs: readonly Buffer[];
-  /** All values, or the different ones if there are `codes`. */
-  readonly values: Values;
-  /** For each value, its position in `values`. */
+  /** If the column has a dictionary: for each value, its entry there. */
   readonly codes: Uint8Array | Uint16Array | undefined;
+  /** The number of bytes that the levels take at the beginning of the page. */
+  protected readonly levelBytes: number;
   #starts: Int32Array | undefined;
   #owners: Int32Array | undefined;
 
-  constructor(chunk: Chunk, bytes: Buffer, depth: number, rowCount: number) {
+  /** `page`: the content of the data page, or only its levels. */
+  constructor(chunk: Chunk, page: Buffer, depth: number, rowCount: number) {
     this.#chunk = chunk;
     this.#depth = depth;
     this.#rowCount = rowCount;
-    let page = pageContent(chunk, bytes.subarray(chunk.dataAt));
+    let at = 0;
     this.#runs = Array.from({ length: depth === 0 ? 1 : 2 }, () => {
-      const run = page.subarray(4, 4 + page.readUInt32LE());
-      page = page.subarray(4 + run.length);
+      const run = page.subarray(at + 4, at + 4 + page.readUInt32LE(at));
+      at += 4 + run.length;
       // A copy, so that the page is freed if its values are converted.
       return Buffer.from(run);
     });
-    if (chunk.hasDeltas) this.values = decodeDeltas(page, chunk.values);
-    else if (chunk.dictionary === undefined) this.values = decodePlain(chunk.type, page, chunk.values);
-    else {
-      const [size, from, to] = chunk.dictionary;
-      this.values = decodePlain(chunk.type, pageContent(chunk, bytes.subarray(from, to)), size);
-      this.codes = decodeRun(page.subarray(1), page[0]!, chunk.values);
-    }
+    this.levelBytes = at;
+    if (chunk.dictionary !== undefined) this.codes = decodeRun(page.subarray(at + 1), page[at]!, chunk.values);
   }
 
   levels(): Levels {
@@ -84,6 +80,33 @@ export class Column {
       for (let at = starts[row]!; at < starts[row + 1]!; at++) owners[at] = row;
     this.#owners = owners;
     return owners;
+  }
+}
+
+/** A column that was read from its file. */
+export class Column extends Placement {
+  /** Set if the values are stored as differences, which are decoded on demand. */
+  readonly deltas: Deltas | undefined;
+  #values: Values | undefined;
+
+  constructor(chunk: Chunk, bytes: Buffer, depth: number, rowCount: number) {
+    const { dictionary, uncompressedLength } = chunk;
+    const pageBytes = (dictionary && chunk.placement?.uncompressedLength) ?? uncompressedLength;
+    const page = pageContent(chunk, bytes.subarray(chunk.dataAt), pageBytes);
+    super(chunk, page, depth, rowCount);
+    const data = page.subarray(this.levelBytes);
+    if (chunk.hasDeltas) this.deltas = new Deltas(data, chunk.values);
+    else if (dictionary === undefined) this.#values = decodePlain(chunk.type, data, chunk.values);
+    else {
+      const [size, from, to] = dictionary;
+      this.#values = decodePlain(chunk.type, pageContent(chunk, bytes.subarray(from, to), uncompressedLength), size);
+    }
+  }
+
+  /** All values, or the different ones if there are `codes`. */
+  get values(): Values {
+    this.#values ??= this.deltas!.all();
+    return this.#values;
   }
 
   /** One of `values`. */

@@ -38,33 +38,57 @@ export function encodeDeltas(numbers: Float64Array, bytesMax: number): Buffer | 
 }
 
 /** Reads what `encodeDeltas` wrote. */
-export function decodeDeltas(bytes: Buffer, count: number): Float64Array {
-  // With room for the four bytes in which the last number begins.
-  const padded = Buffer.concat([bytes], bytes.length + 4);
-  const view = new DataView(padded.buffer, padded.byteOffset, padded.length);
-  let at = 0;
-  const nextSigned = (): number => {
-    const isNegative = (bytes[at]! & 1) === 1;
-    let size = (bytes[at]! & 127) >> 1;
-    for (let unit = 64; bytes[at++]! >= 128; unit *= 128) size += (bytes[at]! & 127) * unit;
-    return isNegative ? -size - 1 : size;
-  };
-  // The sizes are known.
-  for (let left = 3; left > 0; left--) nextSigned();
-  const numbers = new Float64Array(count);
-  numbers[0] = nextSigned();
-  for (let from = 1; from < count; from += BLOCK) {
-    const least = nextSigned();
-    const width = bytes[at++]!;
-    addDeltas(numbers, from, least, view, at, width);
-    at += (BLOCK * width) / 8;
+export class Deltas {
+  readonly #count: number;
+  readonly #first: number;
+  readonly #view: DataView;
+  /** By block: its smallest difference, and where its bits begin. Their width is the byte before them. */
+  readonly #leasts: Float64Array;
+  readonly #starts: Int32Array;
+
+  constructor(bytes: Buffer, count: number) {
+    // The last number is read as four bytes, which may reach beyond the others.
+    const hasRoom = bytes.byteOffset + bytes.length + 4 <= bytes.buffer.byteLength;
+    const padded = hasRoom ? bytes : Buffer.concat([bytes], bytes.length + 4);
+    this.#view = new DataView(padded.buffer, padded.byteOffset, bytes.length + 4);
+    this.#count = count;
+    let at = 0;
+    const nextSigned = (): number => {
+      const isNegative = (bytes[at]! & 1) === 1;
+      let size = (bytes[at]! & 127) >> 1;
+      for (let unit = 64; bytes[at++]! >= 128; unit *= 128) size += (bytes[at]! & 127) * unit;
+      return isNegative ? -size - 1 : size;
+    };
+    // The sizes are known.
+    for (let left = 3; left > 0; left--) nextSigned();
+    this.#first = nextSigned();
+    this.#leasts = new Float64Array(Math.ceil((count - 1) / BLOCK));
+    this.#starts = new Int32Array(this.#leasts.length);
+    for (let block = 0; block < this.#starts.length; block++) {
+      this.#leasts[block] = nextSigned();
+      this.#starts[block] = at + 1;
+      at += 1 + (BLOCK * bytes[at]!) / 8;
+    }
   }
-  return numbers;
+
+  all(): Float64Array {
+    const numbers = new Float64Array(this.#count);
+    this.decode(0, this.#first, numbers);
+    return numbers;
+  }
+
+  /** Fills `into` with the values from `from`, which is a multiple of BLOCK and has the value `first`. */
+  decode(from: number, first: number, into: Float64Array): void {
+    const count = Math.min(into.length, this.#count - from);
+    into[0] = first;
+    for (let at = 1, block = from / BLOCK; at < count; at += BLOCK, block++)
+      addDeltas(into, at, Math.min(count, at + BLOCK), this.#leasts[block]!, this.#view, this.#starts[block]!);
+  }
 }
 
-function addDeltas(numbers: Float64Array, from: number, least: number, view: DataView, start: number, width: number) {
+function addDeltas(numbers: Float64Array, from: number, to: number, least: number, view: DataView, start: number) {
+  const width = view.getUint8(start - 1);
   const mask = width === 32 ? -1 : (1 << width) - 1;
-  const to = Math.min(numbers.length, from + BLOCK);
   let value = numbers[from - 1]!;
   for (let at = from, bit = 0; at < to; at++, bit += width) {
     value += least + (((view.getInt32(start + (bit >> 3), true) >>> (bit & 7)) & mask) >>> 0);

@@ -8,6 +8,7 @@ import { dictionaryOf } from './dictionary.ts';
 import { aligned, bitWidth, type ColumnData, encodeRun, packBits, unpackBits } from './levels.ts';
 import type { Digits, Kind } from './shape.ts';
 import { Texts } from './texts.ts';
+import { encodeZones } from './zones.ts';
 
 export type PhysicalType = 'BOOLEAN' | 'INT32' | 'INT64' | 'DOUBLE' | 'BYTE_ARRAY';
 
@@ -35,18 +36,31 @@ export interface Chunk extends Section, Digits {
   /** Only for numbers, and only if all are finite. */
   readonly min?: number;
   readonly max?: number;
-  /** The index of its words, whose blocks follow it. Strings that searches can ask for have one, unless all are dates. */
-  readonly words?: Section & { readonly blocks: number; readonly filterCells: number };
-  /** With `words`: the number of words of each text, or that of all. */
+  /** The index of its terms, whose blocks follow it. Strings that searches can ask for have one, unless all are dates. */
+  readonly terms?: Section & { readonly blocks: number; readonly filterCells: number };
+  /** With `terms`: the number of words of each text, or that of all. */
   readonly lengths?: Section | number;
+  /**
+   * For strings: the levels and codes without the texts, which is all that a match of terms needs. With a dictionary
+   * that is the data page; otherwise a copy of its levels, unless each row has one value.
+   */
+  readonly placement?: Section & { readonly uncompressedLength: number };
+  /** See zones.ts. Only for long columns of numbers without a dictionary. */
+  readonly zones?: Section;
 }
 
 const FAST = { params: { [constants.ZSTD_c_compressionLevel]: 1 } };
+/** Without entropy coding, which saves little on the codes of a large dictionary and makes reading them slow. */
+const FASTEST = { params: { [constants.ZSTD_c_compressionLevel]: -1 } };
+const LARGE_DICTIONARY = 4_096;
+/** A shorter column is decoded as fast as its zones are read. */
+const ZONED_VALUES_MIN = 2_048;
 /** Stands for any number of digits; no decimal has as many. */
 const MANY_DIGITS = 99;
 
 export interface EncodedChunk {
   readonly chunk: Chunk;
+  /** Its pages, and then the sections that are no part of Parquet. */
   readonly pieces: readonly Uint8Array[];
   /** What `Column.values` will be. */
   readonly values: ColumnData['values'];
@@ -54,7 +68,7 @@ export interface EncodedChunk {
 
 export function encodeChunk(kind: Kind, data: ColumnData, depth: number, at: number): EncodedChunk {
   const { repetitions, definitions, values } = data;
-  const numbers = values instanceof Texts ? textDigits(kind, values) : numberFacts(kind, values);
+  const numbers: Partial<Chunk> = values instanceof Texts ? textDigits(kind, values) : numberFacts(kind, values);
   const type = physicalType(kind, numbers);
   const dictionary = type === 'BOOLEAN' ? undefined : dictionaryOf(data);
   const count = data.codes?.length ?? values.length;
@@ -64,10 +78,10 @@ export function encodeChunk(kind: Kind, data: ColumnData, depth: number, at: num
   const isCompressed = count < definitions.length || (type === 'BYTE_ARRAY' && width > 8);
   const pieces: Uint8Array[] = [];
   let [length, uncompressedLength] = [0, 0];
-  const addPage = (content: Buffer, header: object): number => {
-    const stored = isCompressed
-      ? zstdCompressSync(content, { ...FAST, chunkSize: 64 + (content.length >> 1) })
-      : content;
+  const compressed = (content: Buffer, level = FAST): Buffer =>
+    isCompressed ? zstdCompressSync(content, { ...level, chunkSize: 64 + (content.length >> 1) }) : content;
+  const addPage = (content: Buffer, header: object, level = FAST): number => {
+    const stored = compressed(content, level);
     const writer = new ByteWriter(64);
     const sizes = { uncompressed_page_size: content.length, compressed_page_size: stored.length };
     writePageHeader(writer, { type: 'DATA_PAGE', ...sizes, ...header });
@@ -82,27 +96,52 @@ export function encodeChunk(kind: Kind, data: ColumnData, depth: number, at: num
     const from = addPage(plain(type, dictionary.values), { type: 'DICTIONARY_PAGE', dictionary_page_header: header });
     place = [dictionary.values.length, from, length];
   }
-  const content = Buffer.concat([
+  const levels = [
     ...(depth === 0 ? [] : withLength(encodeRun(repetitions, bitWidth(depth)))),
     ...withLength(encodeRun(definitions, bitWidth(2 * depth + 1))),
+  ];
+  const content = Buffer.concat([
+    ...levels,
     ...(dictionary ? [Buffer.of(width), encodeRun(dictionary.codes, width)] : [deltas ?? plain(type, values)]),
   ]);
-  const dataAt = addPage(content, {
+  const header = {
     data_page_header: {
       num_values: definitions.length,
       encoding: dictionary ? 'RLE_DICTIONARY' : deltas ? 'DELTA_BINARY_PACKED' : 'PLAIN',
       definition_level_encoding: 'RLE',
       repetition_level_encoding: 'RLE',
     },
-  });
+  };
+  const dataAt = addPage(content, header, (dictionary?.values.length ?? 0) > LARGE_DICTIONARY ? FASTEST : FAST);
   const crc = pieces.reduce((before, piece) => crc32c(piece, before), 0);
   const counts = { entries: definitions.length, values: count };
   const chunk = { type, at, length, uncompressedLength, crc, isCompressed, ...counts, dataAt };
+  const sections: { placement?: NonNullable<Chunk['placement']>; zones?: Section } = {};
+  if (kind === 'string' && dictionary !== undefined)
+    sections.placement = { ...sectionOf(pieces.at(-1)!, at + dataAt), uncompressedLength: content.length };
+  else if (kind === 'string' && (depth > 0 || values.length < definitions.length)) {
+    const plainLevels = Buffer.concat(levels);
+    pieces.push(compressed(plainLevels));
+    sections.placement = { ...sectionOf(pieces.at(-1)!, at + length), uncompressedLength: plainLevels.length };
+  } else if (dictionary === undefined && numbers.min !== undefined && values.length >= ZONED_VALUES_MIN) {
+    pieces.push(new Uint8Array(encodeZones(values as Float64Array).buffer));
+    sections.zones = sectionOf(pieces.at(-1)!, at + length);
+  }
   return {
-    chunk: { ...chunk, ...(place && { dictionary: place }), ...(deltas && { hasDeltas: true }), ...numbers },
+    chunk: {
+      ...chunk,
+      ...(place && { dictionary: place }),
+      ...(deltas && { hasDeltas: true }),
+      ...numbers,
+      ...sections,
+    },
     pieces,
     values: dictionary?.values ?? values,
   };
+}
+
+export function sectionOf(bytes: Uint8Array, at: number): Section {
+  return { at, length: bytes.length, crc: crc32c(bytes) };
 }
 
 /** Plain numbers are faster to read, so deltas must save half of their size. */
@@ -177,8 +216,8 @@ function plain(type: PhysicalType, numbers: ColumnData['values']): Buffer {
 /** Values by their position. */
 export type Values = Texts | Uint8Array | Int32Array | Float64Array;
 
-export function pageContent({ isCompressed, uncompressedLength }: Chunk, stored: Buffer): Buffer {
-  return isCompressed ? zstdDecompressSync(stored, { chunkSize: Math.max(64, uncompressedLength) }) : stored;
+export function pageContent({ isCompressed }: Chunk, stored: Buffer, bytesMax: number): Buffer {
+  return isCompressed ? zstdDecompressSync(stored, { chunkSize: 64 + bytesMax }) : stored;
 }
 
 export function decodePlain(type: PhysicalType, bytes: Buffer, count: number): Values {

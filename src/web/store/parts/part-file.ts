@@ -2,13 +2,15 @@ import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { crc32c } from '@node-rs/crc32';
 import { LRUCache } from 'lru-cache';
 import type { AnalyzerName } from '../../../config/index.ts';
-import { Column } from '../columns/column.ts';
-import type { Chunk, Section } from '../columns/pages.ts';
+import { Column, Placement } from '../columns/column.ts';
+import { aligned } from '../columns/levels.ts';
+import { type Chunk, pageContent, type Section } from '../columns/pages.ts';
 import { listDepth, type Path, type Shape } from '../columns/shape.ts';
+import { type Zones, zonesIn } from '../columns/zones.ts';
 
 export const MAGIC = 'PAR1';
-/** Raise this when columns or words change. Parts of another format are built again. */
-export const FORMAT = 12;
+/** Raise this when columns or terms change. Parts of another format are built again. */
+export const FORMAT = 13;
 /** The magic number, the length and checksum of the description, and the checksum of Parquet's footer. */
 export const HEAD_BYTES = 16;
 /** Maximum size of the descriptions that a thread keeps. */
@@ -95,6 +97,16 @@ export class PartFile implements Disposable {
     return new Column(chunk, this.bytesOf(chunk), listDepth(path), this.description.rowCount);
   }
 
+  /** Only for a chunk that has `placement`. */
+  placement(path: Path, chunk: Chunk): Placement {
+    const page = pageContent(chunk, this.bytesOf(chunk.placement!), chunk.placement!.uncompressedLength);
+    return new Placement(chunk, page, listDepth(path), this.description.rowCount);
+  }
+
+  zones(section: Section): Zones {
+    return zonesIn(new Float64Array(...aligned(this.bytesOf(section), 8), section.length / 8));
+  }
+
   /** Without `crc`, the caller checks the bytes. */
   bytesOf({ at, length, crc }: Omit<Section, 'crc'> & Partial<Section>): Buffer {
     return this.#read(this.#dataAt + at, length, crc);
@@ -134,7 +146,9 @@ export class PartFile implements Disposable {
 
   /** The bytes end at a multiple of 8 in memory, so that the numbers at the end of a page can be used in place. */
   #read(at: number, length: number, crc?: number): Buffer {
-    const bytes = Buffer.allocUnsafe(Math.ceil(length / 8) * 8).subarray(-length & 7);
+    // With room behind them, which saves `Deltas` a copy.
+    const end = Math.ceil(length / 8) * 8;
+    const bytes = Buffer.allocUnsafe(end + 8).subarray(end - length, end);
     const isWhole = readSync(this.#handle, bytes, 0, length, at) === length;
     if (!isWhole || (crc !== undefined && crc32c(bytes) !== crc)) throw this.#damage();
     return bytes;

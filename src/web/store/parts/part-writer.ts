@@ -5,7 +5,7 @@ import { writeMetadata } from 'hyparquet-writer/src/metadata.js';
 import { Analyzer } from '../../values/index.ts';
 import { withoutCodes } from '../columns/dictionary.ts';
 import type { ColumnData } from '../columns/levels.ts';
-import { type Chunk, encodeChunk, type Section } from '../columns/pages.ts';
+import { type Chunk, encodeChunk, type Section, sectionOf } from '../columns/pages.ts';
 import {
   columnName,
   type Kind,
@@ -18,7 +18,7 @@ import {
 } from '../columns/shape.ts';
 import type { Texts } from '../columns/texts.ts';
 import { timesOf } from '../columns/times.ts';
-import { encodeWords } from '../words/words-writer.ts';
+import { encodeTerms } from '../terms/terms-writer.ts';
 import { type Description, FORMAT, HEAD_BYTES, MAGIC, type Origin } from './part-file.ts';
 
 type Metadata = Parameters<typeof writeMetadata>[1];
@@ -27,7 +27,7 @@ type SchemaElement = Metadata['schema'][number];
 const DRAFT_SUFFIX = '.draft';
 /** A replica writes its own revision into a copy, whose columns have to stay where they are. */
 const REVISION_ROOM = 24;
-/** The top-level fields whose strings have words. */
+/** The top-level fields whose strings have terms. */
 const SEARCHED: readonly Path[number][] = ['key', 'value', 'headers', '_key_word', REST];
 
 /** The rows for a new file. */
@@ -37,7 +37,7 @@ export interface Rows extends Pick<Description, 'rowCount' | 'bytes' | 'undecode
 }
 
 /**
- * Writes a Parquet file with one row group, and words between its columns. It is not synced: after a power loss, its checksums tell whether it has to
+ * Writes a Parquet file with one row group, and terms between its columns. It is not synced: after a power loss, its checksums tell whether it has to
  * be built again.
  */
 export function writePart(path: string, origin: Origin, rows: Rows): void {
@@ -112,8 +112,8 @@ class Layout {
       ...(isAltered && { isAltered }),
       ...(hasDots && { hasDots }),
     };
-    const add = (kind: Kind, data: ColumnData, hasWords = false): void => {
-      shape.columns[kind] = this.#column(path, kind, data, group, hasWords);
+    const add = (kind: Kind, data: ColumnData, hasTerms = false): void => {
+      shape.columns[kind] = this.#column(path, kind, data, group, hasTerms);
     };
     for (const kind of VALUE_KINDS.filter((each) => columns[each] !== undefined)) {
       const data = this.#rows.dataOf(path, kind);
@@ -141,7 +141,7 @@ class Layout {
     return { element, names: [...parent.names, name, 'list', 'element'] };
   }
 
-  #column(path: Path, kind: Kind, data: ColumnData, group: Group, hasWords: boolean): Chunk {
+  #column(path: Path, kind: Kind, data: ColumnData, group: Group, hasTerms: boolean): Chunk {
     const name = columnName(path, kind);
     const { chunk, pieces, values } = encodeChunk(kind, data, listDepth(path), this.#bytes);
     const { type } = chunk;
@@ -150,20 +150,21 @@ class Layout {
     this.#schema.push({ name, type, repetition_type: 'OPTIONAL', ...(converted && { converted_type: converted }) });
     this.#chunks.push({ names: [...group.names, name], chunk });
     this.pieces.push(...pieces);
-    this.#bytes += chunk.length;
-    if (!hasWords) return chunk;
-    const { index, blocks, blockCount, filterCells, lengths } = encodeWords(values as Texts, this.#analyzer);
-    const words = { ...this.#section(index), blocks: blockCount, filterCells };
+    for (const { length } of pieces) this.#bytes += length;
+    if (!hasTerms) return chunk;
+    const { index, blocks, blockCount, filterCells, lengths } = encodeTerms(values as Texts, this.#analyzer);
+    const terms = { ...this.#section(index), blocks: blockCount, filterCells };
     this.pieces.push(blocks);
     this.#bytes += blocks.length;
     const [first = 0] = lengths;
-    return { ...chunk, words, lengths: lengths.every((each) => each === first) ? first : this.#section(lengths) };
+    const areEqual = lengths.every((each) => each === first);
+    return { ...chunk, terms, lengths: areEqual ? first : this.#section(new Uint8Array(lengths.buffer)) };
   }
 
   #section(bytes: Uint8Array): Section {
     this.pieces.push(bytes);
     this.#bytes += bytes.length;
-    return { at: this.#bytes - bytes.length, length: bytes.length, crc: crc32c(bytes) };
+    return sectionOf(bytes, this.#bytes - bytes.length);
   }
 
   footer(dataAt: number): Buffer {

@@ -3,6 +3,7 @@ import { Decoder } from '../../../../src/decoding/index.ts';
 import { buildBatch, type RecordInput, readRecords } from '../../../../src/protocol/index.ts';
 import { type Document, type Place, toDocument } from '../../../../src/web/search/document/document.ts';
 import { searchIndexes } from '../../../../src/web/search/index/index-search.ts';
+import { countInIndexes } from '../../../../src/web/search/index/index-statistics.ts';
 import type { SearchTask } from '../../../../src/web/search/request/task.ts';
 import { TableCache } from '../../../../src/web/search/table/table-cache.ts';
 import type { LeaderTools } from '../../../../src/web/store/follower/leader-parts.ts';
@@ -112,6 +113,11 @@ export class MemoryLog {
       { topic: this.#topic, body: JSON.stringify(body), nowMs: 0, analyzer, ...more },
       this.tools,
     );
+  }
+
+  async statistics(body: object) {
+    const task = { topic: this.#topic, body: JSON.stringify(body), nowMs: 0, analyzer: this.partition.analyzer };
+    return (await countInIndexes(this.lookUp, task, this.tools)).statistics;
   }
 
   #batchAt(offset: number): Buffer | undefined {

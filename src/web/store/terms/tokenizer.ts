@@ -1,8 +1,8 @@
 import {
   type Analyzer,
-  COLOUR_MARK,
   DATE_MARK,
   dateOf,
+  IRREGULAR_MARK,
   isText,
   mayBeDate,
   WORD_LENGTH_MAX,
@@ -14,6 +14,9 @@ import { grown, type Texts, viewOf } from '../columns/texts.ts';
 const [LETTER, DIGIT, CONNECTOR, CAPITAL, JOINS_LETTERS, JOINS_DIGITS, HARD] = [1, 2, 4, 8, 16, 32, 64];
 const IN_WORD = LETTER | DIGIT | CONNECTOR;
 const [ESCAPE, SPACE] = [0x1b, 0x20];
+
+/** See IRREGULAR_MARK. */
+const IRREGULAR = /[a-zA-Z\d]\p{M}|[\u212a\u0130]/u;
 
 const known = new Map<string, Uint8Array>();
 
@@ -35,12 +38,13 @@ function classesOf(analyzer: Analyzer): Uint8Array {
   return known.get(analyzer.name)!;
 }
 
-/** Finds `Analyzer.tokens` in bytes, without a string for a text or a word in ASCII. It adds DATE_MARK and COLOUR_MARK. */
-export class Splitter {
+/** Finds `Analyzer.tokens` in bytes, without a string for a text or a word in ASCII. It adds DATE_MARK and IRREGULAR_MARK. */
+export class Tokenizer {
   readonly tokens = new TextTable();
   /** The numbers of the tokens of the last text. */
   found = new Int32Array(64);
   #count = 0;
+  #isIrregular = false;
   readonly #analyzer: Analyzer;
   readonly #classes: Uint8Array;
   readonly #small = viewOf(new Uint8Array(WORD_LENGTH_MAX));
@@ -56,12 +60,14 @@ export class Splitter {
     const from = texts.startOf(index);
     const to = texts.endOf(index);
     this.#count = 0;
+    this.#isIrregular = false;
     const date = mayBeDate(bytes, from, to) ? bytes.toString('utf8', from, to) : undefined;
     if ((date === undefined || isText(date)) && !this.#addWords(texts, from, to)) {
       this.#count = 0;
       this.#analyze(bytes, from, to);
-      this.#add(this.tokens.numberOfString(COLOUR_MARK));
+      this.#isIrregular = true;
     }
+    if (this.#isIrregular) this.#add(this.tokens.numberOfString(IRREGULAR_MARK));
     if (date !== undefined && dateOf(date) !== undefined) this.#add(this.tokens.numberOfString(DATE_MARK));
     return this.#count;
   }
@@ -108,8 +114,12 @@ export class Splitter {
   }
 
   #analyze(bytes: Buffer, from: number, to: number): void {
-    for (const token of this.#analyzer.tokens(bytes.toString('utf8', from, to)))
+    const text = bytes.toString('utf8', from, to);
+    this.#isIrregular ||= IRREGULAR.test(text);
+    for (const token of this.#analyzer.tokens(text)) {
+      this.#isIrregular ||= token.length >= WORD_LENGTH_MAX;
       this.#add(this.tokens.numberOfString(token));
+    }
   }
 
   #add(token: number): void {

@@ -1,0 +1,115 @@
+// Finds phrases by the positions of their terms.
+import { type PhraseWord, sloppyCount } from '../../values/index.ts';
+import { grown } from '../columns/texts.ts';
+import type { Frequencies, Postings } from './postings.ts';
+import { bothSets, NO_TEXTS, newTextSet, type TextSet, textsInSet } from './text-sets.ts';
+
+export const NO_FREQUENCIES: Frequencies = { texts: new Int32Array(0), counts: undefined };
+
+/** A position in a phrase, with the terms that fit there: one, or those that have a prefix. */
+export interface Slot {
+  readonly at: number;
+  readonly postings: readonly Postings[];
+}
+
+/** `slop`: see `sloppyCount`. `tick` gets the amount of work before each step of it. */
+export function phraseIn(
+  slots: readonly Slot[],
+  slop: number,
+  textCount: number,
+  tick: (count: number) => void,
+): Frequencies {
+  let candidates: TextSet | undefined;
+  for (const { postings } of slots) {
+    const own = postings.reduce((set, each) => each.addTo(set), newTextSet(textCount));
+    candidates = candidates === undefined ? own : bothSets(candidates, own);
+    if (candidates === NO_TEXTS) return NO_FREQUENCIES;
+  }
+  const texts = textsInSet(candidates!);
+  const [start, ...others] = slots.map(({ at, postings }) =>
+    postings.length === 1 ? (postings[0]!.onlyPosition ?? Number.NaN) - at : Number.NaN,
+  );
+  if (slop === 0 && start! >= 0 && others.every((each) => each === start)) return { texts, counts: undefined };
+  const words = slots.map((slot) => {
+    tick(texts.length >> 4);
+    return new SlotPositions(slot, candidates!, texts);
+  });
+  const counts = new Float64Array(texts.length);
+  let found = 0;
+  for (let index = 0; index < texts.length; index++) {
+    for (let at = 0; at < words.length; at++) words[at]!.seek(texts[index]!);
+    const count = slop === 0 ? exactCount(words) : sloppyCount(words, slop);
+    if (count === 0) continue;
+    texts[found] = texts[index]!;
+    counts[found++] = count;
+  }
+  return { texts: texts.subarray(0, found), counts: counts.subarray(0, found) };
+}
+
+/** The occurrences of a slot's terms in the candidates. `from` and `to` are those of the text that was sought last. */
+class SlotPositions implements PhraseWord {
+  readonly at: number;
+  positions: Int32Array;
+  from = 0;
+  to = 0;
+  #texts: Int32Array;
+  #count = 0;
+
+  constructor({ at, postings }: Slot, candidates: TextSet, texts: Int32Array) {
+    this.at = at;
+    this.positions = new Int32Array(texts.length);
+    this.#texts = new Int32Array(texts.length);
+    const only = postings.length === 1 ? postings[0]!.onlyPosition : undefined;
+    if (only !== undefined) {
+      this.positions.fill(only);
+      this.#texts.set(texts);
+      this.#count = texts.length;
+      return;
+    }
+    for (const each of postings) each.eachOccurrence(candidates, this);
+    if (postings.length > 1) this.#sort();
+  }
+
+  visit(text: number, position: number): void {
+    if (this.#count === this.positions.length) {
+      this.positions = grown(this.positions);
+      this.#texts = grown(this.#texts);
+    }
+    this.#texts[this.#count] = text;
+    this.positions[this.#count++] = position;
+  }
+
+  /** Each candidate must be sought, in ascending order. */
+  seek(text: number): void {
+    let to = this.to;
+    this.from = to;
+    while (to < this.#count && this.#texts[to] === text) to++;
+    this.to = to;
+  }
+
+  #sort(): void {
+    const keys = new Float64Array(this.#count);
+    for (let at = 0; at < keys.length; at++) keys[at] = this.#texts[at]! * 2 ** 28 + this.positions[at]!;
+    keys.sort();
+    for (let at = 0; at < keys.length; at++) {
+      this.#texts[at] = keys[at]! / 2 ** 28;
+      this.positions[at] = keys[at]! - this.#texts[at]! * 2 ** 28;
+    }
+  }
+}
+
+function exactCount(words: readonly SlotPositions[]): number {
+  const first = words[0]!;
+  let count = 0;
+  for (let index = first.from; index < first.to; index++) {
+    const start = first.positions[index]! - first.at;
+    let isAligned = start >= 0;
+    for (let next = 1; isAligned && next < words.length; next++) {
+      const word = words[next]!;
+      while (word.from < word.to && word.positions[word.from]! < start + word.at) word.from++;
+      isAligned = word.from < word.to && word.positions[word.from] === start + word.at;
+    }
+    if (isAligned) count++;
+  }
+  return count;
+}

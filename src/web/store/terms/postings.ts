@@ -1,0 +1,144 @@
+// Decodes the postings of a term: see format.ts.
+import { isBitmap, OVERFLOW } from './format.ts';
+import { newTextSet, type TextSet, textsInSet } from './text-sets.ts';
+
+/** How often a term or a phrase occurs in the texts that have it. */
+export interface Frequencies {
+  /** In ascending order. */
+  readonly texts: Int32Array;
+  /** For each of `texts`; undefined if each has it once. */
+  readonly counts: Float64Array | undefined;
+}
+
+/** Reads varints one after the other. */
+export class Varints {
+  bytes: Uint8Array;
+  at: number;
+
+  constructor(bytes: Uint8Array, at: number) {
+    this.bytes = bytes;
+    this.at = at;
+  }
+
+  next(): number {
+    const { bytes } = this;
+    let byte = bytes[this.at++]!;
+    let number = byte & 127;
+    for (let shift = 7; byte >= 128; shift += 7) {
+      byte = bytes[this.at++]!;
+      number |= (byte & 127) << shift;
+    }
+    return number;
+  }
+}
+
+/** The postings of a term, as places in its block. */
+export class Postings {
+  readonly #block: Uint8Array;
+  /** The number of texts in the column. */
+  readonly #textCount: number;
+  /** The number of texts that have the term. */
+  readonly count: number;
+  readonly #textsAt: number;
+  readonly #positionsAt: number;
+  readonly #hasPositions: boolean;
+  /** -1 without overflow. */
+  readonly #overflowAt: number;
+
+  constructor(
+    block: Uint8Array,
+    textCount: number,
+    count: number,
+    textsAt: number,
+    positionsAt: number,
+    hasPositions: boolean,
+    overflowAt: number,
+  ) {
+    this.#block = block;
+    this.#textCount = textCount;
+    this.count = count;
+    this.#textsAt = textsAt;
+    this.#positionsAt = positionsAt;
+    this.#hasPositions = hasPositions;
+    this.#overflowAt = overflowAt;
+  }
+
+  /** The position that the term has in all of its texts, as the words of a log's template do. */
+  get onlyPosition(): number | undefined {
+    return this.#hasPositions ? undefined : this.#block[this.#positionsAt];
+  }
+
+  addTo(set: TextSet): TextSet {
+    if (isBitmap(this.count, this.#textCount)) addBitmap(set, this.#bitmap());
+    else addGaps(set, new Varints(this.#block, this.#textsAt), this.count);
+    return set;
+  }
+
+  textSet(): TextSet {
+    const set = newTextSet(this.#textCount);
+    if (!isBitmap(this.count, this.#textCount)) return this.addTo(set);
+    new Uint8Array(set.buffer).set(this.#bitmap());
+    return set;
+  }
+
+  /** In ascending order. */
+  texts(): Int32Array {
+    if (isBitmap(this.count, this.#textCount)) return textsInSet(this.textSet(), this.count);
+    const texts = new Int32Array(this.count);
+    const gaps = new Varints(this.#block, this.#textsAt);
+    for (let index = 0, text = 0; index < texts.length; index++) texts[index] = text += gaps.next();
+    return texts;
+  }
+
+  frequencies(): Frequencies {
+    if (this.#overflowAt < 0) return { texts: this.texts(), counts: undefined };
+    const counts = new Float64Array(this.count).fill(1);
+    const [block, first] = [this.#block, this.#positionsAt];
+    const overflow = new Varints(block, this.#overflowAt);
+    for (let index = 0; index < counts.length; index++) {
+      if (block[first + index] !== OVERFLOW) continue;
+      const count = overflow.next();
+      counts[index] = count;
+      for (let left = count; left > 0; left--) overflow.next();
+    }
+    return { texts: this.texts(), counts };
+  }
+
+  /** Calls `visit` for each occurrence in the texts of a set, in the order of texts and positions. */
+  eachOccurrence(within: TextSet, visitor: { visit(text: number, position: number): void }): void {
+    const texts = this.texts();
+    const [block, first, step] = [this.#block, this.#positionsAt, Number(this.#hasPositions)];
+    const overflow = new Varints(block, this.#overflowAt);
+    for (let index = 0; index < texts.length; index++) {
+      const text = texts[index]!;
+      const isWanted = ((within[text >> 5]! >>> text) & 1) === 1;
+      const single = block[first + step * index]!;
+      if (single !== OVERFLOW) {
+        if (isWanted) visitor.visit(text, single);
+        continue;
+      }
+      for (let left = overflow.next(), position = 0; left > 0; left--) {
+        position += overflow.next();
+        if (isWanted) visitor.visit(text, position);
+      }
+    }
+  }
+
+  #bitmap(): Uint8Array {
+    return this.#block.subarray(this.#textsAt, this.#positionsAt);
+  }
+}
+
+function addBitmap(set: TextSet, bitmap: Uint8Array): void {
+  const view = new DataView(bitmap.buffer, bitmap.byteOffset, bitmap.length);
+  const cells = bitmap.length >> 2;
+  for (let cell = 0; cell < cells; cell++) set[cell]! |= view.getInt32(4 * cell, true);
+  for (let at = 4 * cells; at < bitmap.length; at++) set[cells]! |= bitmap[at]! << (8 * at);
+}
+
+function addGaps(set: TextSet, gaps: Varints, count: number): void {
+  for (let left = count, text = 0; left > 0; left--) {
+    text += gaps.next();
+    set[text >> 5]! |= 1 << text;
+  }
+}

@@ -1,0 +1,182 @@
+import { crc32c } from '@node-rs/crc32';
+import { aligned } from '../columns/levels.ts';
+import type { Chunk } from '../columns/pages.ts';
+import { Texts } from '../columns/texts.ts';
+import type { PartFile } from '../parts/part-file.ts';
+import { type TermPattern, withAutomaton } from './automaton.ts';
+import { BlockCursor, type TermVisitor } from './block.ts';
+import { filterBits, filterCell, filterHash } from './format.ts';
+import { NO_FREQUENCIES, phraseIn, type Slot } from './phrases.ts';
+import type { Frequencies, Postings } from './postings.ts';
+import { compareBytes } from './sorting.ts';
+
+/** Consecutive blocks are read in pieces of about this size. */
+const PIECE_BYTES = 65_536;
+/** Sorts behind each byte of UTF-8. */
+const BEHIND_ALL = Buffer.of(0xff);
+
+/** Terms that follow each other in one text. */
+export interface Phrase {
+  /** An empty string stands for any term, except at the end. */
+  readonly words: readonly string[];
+  /** The last one is the beginning of a term. */
+  readonly isPrefix: boolean;
+  /** The number of positions by which they may be moved. */
+  readonly slop?: number | undefined;
+}
+
+export interface TermsOwner {
+  readonly read: PartFile['bytesOf'];
+  /** Counts memory that stays with the terms. */
+  readonly reserve: (bytes: number) => void;
+  /** Counts work, in units of about a microsecond. May throw to end it. */
+  readonly tick: (count: number) => void;
+}
+
+/** The inverted index of one column: see format.ts. Its methods throw what its owner throws. */
+export class Terms {
+  readonly textCount: number;
+  readonly #owner: TermsOwner;
+  readonly #index: Buffer;
+  readonly #filter: Buffer;
+  readonly #firstTerms: Texts;
+  readonly #blocksAt: number;
+  readonly #storedLengths: Chunk['lengths'];
+  #lengths: Uint8Array | Int32Array | undefined;
+  #onlyBlock: Buffer | undefined;
+
+  constructor({ terms, lengths, dictionary, values }: Chunk, owner: TermsOwner) {
+    this.#owner = owner;
+    this.#storedLengths = lengths;
+    this.#index = owner.read(terms!);
+    const firstsAt = 8 * terms!.blocks + 4 * terms!.filterCells;
+    this.#filter = this.#index.subarray(8 * terms!.blocks, firstsAt);
+    this.#firstTerms = new Texts(this.#index.subarray(firstsAt), terms!.blocks);
+    this.#blocksAt = terms!.at + terms!.length;
+    this.textCount = dictionary?.[0] ?? values;
+    owner.reserve(this.#index.length + 4 * terms!.blocks + (terms!.blocks === 1 ? this.#startOf(1) : 0));
+  }
+
+  /** The number of words of each text, without marks and stop words. */
+  get lengths(): Uint8Array | Int32Array {
+    if (this.#lengths !== undefined) return this.#lengths;
+    const [stored, count] = [this.#storedLengths!, this.textCount];
+    if (typeof stored === 'number') this.#lengths = new (stored > 255 ? Int32Array : Uint8Array)(count).fill(stored);
+    else {
+      const bytes = this.#owner.read(stored);
+      this.#lengths =
+        bytes.length === count
+          ? new Uint8Array(...aligned(bytes, 1), count)
+          : new Int32Array(...aligned(bytes, 4), count);
+    }
+    this.#owner.reserve(this.#lengths.byteLength);
+    return this.#lengths;
+  }
+
+  postingsOf(term: string): Postings | undefined {
+    const wanted = bytesOf(term);
+    if (this.#lacks(wanted)) return undefined;
+    const block = this.#blocksUpTo(wanted) - 1;
+    return block < 0 ? undefined : new BlockCursor(this.#block(block), this.textCount).find(wanted);
+  }
+
+  /** Visits the terms with a prefix, or those of a pattern, in their order. `visit` must not look up other terms. */
+  each(wanted: string | TermPattern, visit: TermVisitor): void {
+    const prefix = bytesOf(typeof wanted === 'string' ? wanted : wanted.prefix);
+    const [from, to] = [
+      Math.max(0, this.#blocksUpTo(prefix) - 1),
+      this.#blocksUpTo(Buffer.concat([prefix, BEHIND_ALL])),
+    ];
+    if (typeof wanted === 'string') {
+      for (const block of this.#blocks(from, to, () => true))
+        new BlockCursor(block, this.textCount).eachWithPrefix(prefix, visit);
+      return;
+    }
+    const firsts = this.#firstTerms;
+    withAutomaton(wanted, (automaton) => {
+      const mayAccept = (block: number): boolean =>
+        block + 1 === firsts.length ||
+        automaton.mayAcceptBetween(firsts.bytes, firsts.startOf(block), firsts.endOf(block), firsts.startOf(block + 1));
+      for (const block of this.#blocks(from, to, mayAccept))
+        new BlockCursor(block, this.textCount).eachAccepted(automaton, visit);
+    });
+  }
+
+  frequenciesOf({ words, isPrefix, slop = 0 }: Phrase): Frequencies {
+    const slots: Slot[] = [];
+    for (const [at, word] of words.entries()) {
+      const postings: Postings[] = [];
+      if (isPrefix && at === words.length - 1) this.each(word, (each) => postings.push(each));
+      else if (word === '') continue;
+      else postings.push(...[this.postingsOf(word)].filter((each) => each !== undefined));
+      if (postings.length === 0) return NO_FREQUENCIES;
+      slots.push({ at, postings });
+    }
+    if (words.length === 1 && !isPrefix) return slots[0]!.postings[0]!.frequencies();
+    return phraseIn(slots, slop, this.textCount, this.#owner.tick);
+  }
+
+  /** The number of blocks whose first term does not sort behind these bytes. */
+  #blocksUpTo(wanted: Uint8Array): number {
+    const firsts = this.#firstTerms;
+    let low = 0;
+    for (let high = firsts.length; low < high;) {
+      const middle = (low + high) >> 1;
+      if (compareBytes(firsts.bytes, firsts.startOf(middle), firsts.endOf(middle), wanted, 0, wanted.length) <= 0)
+        low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  }
+
+  *#blocks(first: number, end: number, isWanted: (block: number) => boolean): Generator<Buffer, void> {
+    for (let from = first, to = first; from < end; from = to) {
+      to++;
+      if (!isWanted(from)) continue;
+      const start = this.#startOf(from);
+      while (to < end && this.#startOf(to) - start < PIECE_BYTES && isWanted(to)) to++;
+      if (to === from + 1) {
+        yield this.#block(from);
+        continue;
+      }
+      const piece = this.#owner.read({ at: this.#blocksAt + start, length: this.#startOf(to) - start });
+      for (let number = from; number < to; number++) {
+        const block = piece.subarray(this.#startOf(number) - start, this.#startOf(number + 1) - start);
+        // Reading it by itself reports the damage.
+        yield crc32c(block) === this.#crcOf(number) ? block : this.#block(number);
+      }
+    }
+  }
+
+  #startOf(block: number): number {
+    return block === 0 ? 0 : this.#index.readUInt32LE(8 * block - 8);
+  }
+
+  #crcOf(block: number): number {
+    return this.#index.readUInt32LE(8 * block + 4);
+  }
+
+  /** Most parts lack a rare term, and need not be read for it. */
+  #lacks(wanted: Buffer): boolean {
+    if (this.#filter.length === 0) return false;
+    const hash = filterHash(wanted, 0, wanted.length);
+    const bits = filterBits(hash);
+    return (this.#filter.readInt32LE(4 * filterCell(hash, this.#filter.length / 4)) & bits) !== bits;
+  }
+
+  #block(number: number): Buffer {
+    if (this.#onlyBlock !== undefined) return this.#onlyBlock;
+    const [from, to] = [this.#startOf(number), this.#startOf(number + 1)];
+    const block = this.#owner.read({ at: this.#blocksAt + from, length: to - from, crc: this.#crcOf(number) });
+    if (this.#firstTerms.length === 1) this.#onlyBlock = block;
+    return block;
+  }
+}
+
+let lastTerm = { text: '', bytes: Buffer.alloc(0) };
+
+/** A search looks up the same term in one column after another. */
+function bytesOf(text: string): Buffer {
+  if (text !== lastTerm.text) lastTerm = { text, bytes: Buffer.from(text) };
+  return lastTerm.bytes;
+}
