@@ -24,6 +24,7 @@ const webLayers = [
   ['elastic'],
   ['keys', 'vectors'],
   ['search'],
+  ['read'],
   ['ingest', 'store'],
   ['duckdb', 'registry', 'scan', 'values'],
   ['api'],

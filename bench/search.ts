@@ -2,8 +2,9 @@
  * Measures the matcher of a search without a server: node bench/search.ts [MB to scan]. Prints a line of JSON for each figure. Rates
  * are per second of CPU time of one thread, so that other programs on the machine don't count.
  */
+import { workerFile } from '../src/base/index.ts';
 import { buildBatch, iterateBatches, readRecords } from '../src/protocol/index.ts';
-import makeMatcher from '../src/web/search/matcher.worker.ts';
+import makeMatcher from '../src/web/read/matcher.worker.ts';
 
 const [megabytes = 200] = process.argv.slice(2).map(Number);
 const FIRST_MS = Date.UTC(2026, 0, 1);
@@ -49,7 +50,7 @@ async function cpuSeconds(work: () => unknown): Promise<number> {
 async function scan(name: string, query: object): Promise<void> {
   const body = JSON.stringify({ query, size: 10 });
   const matcher = await makeMatcher(
-    { topic: 'orders', body, nowMs: FIRST_MS },
+    { program: workerFile('web/search/collect/search').href, task: { topic: 'orders', body, nowMs: FIRST_MS } },
     { schemas: { byId: async () => undefined } },
   );
   let bytes = 0;

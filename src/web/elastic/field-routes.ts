@@ -5,7 +5,7 @@ import {
   chosenTopics,
   listOf,
   type Mapping,
-  mappingOf,
+  mappingsOf,
   Options,
   SearchError,
   shortNamePattern,
@@ -16,7 +16,7 @@ import { choiceIn } from './search-parameters.ts';
 
 type Request = FastifyRequest<{ Params: { topic?: string }; Querystring: Readonly<Record<string, string>> }>;
 
-/** Maximum topics in one request for fields, since each needs a search. */
+/** Maximum topics in one request for fields, since each needs a read. */
 const TOPICS_MAX = 1_000;
 const NAMES_MAX = 1_024;
 
@@ -27,10 +27,7 @@ export function fieldRoutes(app: FastifyInstance, engine: SearchEngine): void {
     const topics = await chosenTopics(services.kafka, params.topic ?? '', { ...choiceIn(query), needsRead: true });
     if (topics.length > TOPICS_MAX)
       throw new SearchError(`fields are looked up in at most ${TOPICS_MAX} topics at a time: name fewer`);
-    const found = new Map<string, Mapping>();
-    for (const { name } of topics)
-      if (!signal.aborted) found.set(name!, await mappingOf(engine, services, name!, signal));
-    return found;
+    return mappingsOf(engine, services, topics, signal);
   };
   const mapping = async (request: Request, reply: FastifyReply): Promise<object> => {
     return Object.fromEntries([...(await mappings(request, reply))].map(([name, own]) => [name, { mappings: own }]));

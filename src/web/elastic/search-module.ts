@@ -1,6 +1,6 @@
 import { memoryPlan } from '../../config/index.ts';
 import type { MakeWebModule } from '../api/index.ts';
-import { sharedLookUps } from '../search/index.ts';
+import { sharedReadPool } from '../read/index.ts';
 import { sharedStore } from '../store/index.ts';
 import { sharedVectors, VectorEngine } from '../vectors/index.ts';
 import { bulkRoutes } from './bulk/bulk-routes.ts';
@@ -21,7 +21,7 @@ import { vectorRoutes } from './vector-routes.ts';
 export const searchModule: MakeWebModule = (host) => {
   const store = host.shared.get(sharedStore);
   const vectors = host.shared.get(sharedVectors);
-  const engine = new VectorEngine(host.shared.get(sharedLookUps), memoryPlan(host.config).scale);
+  const engine = new VectorEngine(host.shared.get(sharedReadPool), memoryPlan(host.config).scale);
   return {
     async routes(app) {
       speakElastic(app, host);

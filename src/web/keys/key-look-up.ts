@@ -4,10 +4,10 @@ import { workerFile } from '../../base/index.ts';
 import { existingTopics, KafkaError, mayRead } from '../../client/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
 import type { WebServices } from '../api/index.ts';
+import { sharedReadPool } from '../read/index.ts';
 import { type Gap, gapWarnings, heldIn, resolveRange, type ScanHit, scanHints, topicSource } from '../scan/index.ts';
-import { sharedLookUps } from '../search/index.ts';
 import type { AskedKey } from './key-matcher.ts';
-import { bytesOf, HISTORY_BYTES_MAX, type KeyRecords } from './key-records.ts';
+import { bytesOf, HISTORY_BYTES_MAX, type KeyRecords } from './key-records.worker.ts';
 
 /** A commit returns before its markers are written, so a look-up waits this long for a transaction with its key. */
 const MARKER_MS = 1_000;
@@ -86,7 +86,7 @@ async function lookOnce(
   const [description] = await existingTopics(kafka, [topic], true);
   if (!mayRead(description!)) throw new KafkaError(ErrorCode.TOPIC_AUTHORIZATION_FAILED, undefined, topic);
   const { topicId } = description!;
-  const indexes = host.shared.get(sharedLookUps);
+  const pool = host.shared.get(sharedReadPool);
   const gaps = new Map<number, Gap>();
   const options = { description, onGap: (gap: Gap) => void gaps.set(gap.partition, gap) };
   const [ranges, place] = await Promise.all([
@@ -95,8 +95,16 @@ async function lookOnce(
   ]);
   const stableOffsets = new Map(ranges.map(({ partition, to, held }) => [partition, held?.from ?? to]));
   const source = { ...place, held: heldIn(ranges) };
-  const question = { program: workerFile('web/keys/key').href, topic, topicId, source, ranges, key, countMax };
-  const found = (await indexes.read('run', question, signal)) as KeyRecords;
+  const read = {
+    topic,
+    topicId,
+    source,
+    ranges,
+    partitions: await pool.partitionsOf(topic, topicId),
+    user: services.user?.name,
+  };
+  const collector = { program: workerFile('web/keys/key-records'), task: { topic, key, countMax } };
+  const { result: found } = await pool.run<KeyRecords>({ ...read, ...collector, thread: 'reserved' }, signal);
   for (const gap of found.gaps) gaps.set(gap.partition, gap);
   return { ...found, gaps: [...gaps.values()], stableOffsets };
 }

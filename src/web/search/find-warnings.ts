@@ -1,10 +1,10 @@
 import type { WebServices } from '../api/index.ts';
+import { sharedReadPool } from '../read/index.ts';
 import { hintFor } from './advice/hints.ts';
 import type { FindKind } from './advice/input-kinds.ts';
 import { type QueryWarnings, warningsOf } from './advice/query-warnings.ts';
 import { SearchEngine } from './engine/engine.ts';
 import { fruitlessHint } from './engine/query-advice.ts';
-import { sharedLookUps } from './index/look-ups.ts';
 
 /** What someone looks for in the records of one topic. */
 export interface FindInput {
@@ -25,6 +25,6 @@ export async function fruitlessWarnings(
   signal: AbortSignal,
 ): Promise<QueryWarnings> {
   if (kind !== 'q') return warningsOf([hintFor(text, kind, true)]);
-  const engine = new SearchEngine(services.host.shared.get(sharedLookUps));
+  const engine = new SearchEngine(services.host.shared.get(sharedReadPool));
   return warningsOf([await fruitlessHint(engine, services, [topic], text, signal)]);
 }

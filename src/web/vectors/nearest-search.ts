@@ -5,9 +5,10 @@ import { counted, workerFile } from '../../base/index.ts';
 import { memoryPlan, type VectorMetric } from '../../config/index.ts';
 import { formerNames } from '../../decoding/index.ts';
 import type { VectorTopic, WebServices } from '../api/index.ts';
+import { sharedReadPool } from '../read/index.ts';
 import { beforeOpen, type Gap, gapError, gapWarnings, heldWarnings, resolveRange, topicSource } from '../scan/index.ts';
 import type { Failure, Findings, RunningSearch } from '../search/index.ts';
-import { chosenTopics, findField, SearchError, sharedLookUps, type TopicChoice } from '../search/index.ts';
+import { chosenTopics, findField, SearchError, type TopicChoice } from '../search/index.ts';
 import { scoreOf } from './closeness.ts';
 import { EmbeddingService, ServiceError, serviceAddress } from './embedding-service.ts';
 import { type Knn, NEIGHBORS_MAX } from './knn-request.ts';
@@ -113,23 +114,25 @@ export class NearestSearch {
     const hidesSome = String(shared['current'] ?? false) !== 'false' || (await host.ownNode.ask('documentIds', topic));
     const isFiltered = knn.filter.length > 0 || hidesSome === true;
     const filtering = { query: { bool: { filter: knn.filter } }, size: 0, track_total_hits: true };
+    const read = { topic, topicId, ranges, source: await topicSource(services, topicId) };
     const task = {
       topic,
-      topicId,
-      source: await topicSource(services, topicId),
       formerNames: await formerNames(schemas, topic),
       field: knn.field ?? source!.field,
       closenessMin: knn.closenessMin?.(metric) ?? Number.NEGATIVE_INFINITY,
       readsMin: READS_MIN,
       needsPreviews: this.#scope.needsPreviews === true && !isInField,
       cacheBytes: CACHE_BYTES * memoryPlan(config).scale,
-      ...{ ranges, vector, metric, folder, isInField, count: knn.count },
+      ...{ vector, metric, folder, isInField, count: knn.count },
     };
     const user = services.user?.name;
     const found = await store.inTurn(user, async () => {
       const allowed = isFiltered ? sortedOffsets(await this.search(topic, filtering, true)) : undefined;
-      const question = { ...task, allowed, user, program: workerFile('web/vectors/nearest').href };
-      return host.shared.get(sharedLookUps).read('run', question, signal) as Promise<TopicNearest>;
+      const pool = host.shared.get(sharedReadPool);
+      const collector = { program: workerFile('web/vectors/nearest'), task: { ...task, allowed } };
+      const partitions = await pool.partitionsOf(topic, topicId);
+      return (await pool.run<TopicNearest>({ ...read, ...collector, partitions, user, thread: 'first' }, signal))
+        .result;
     });
     if (folder === undefined && found.vectorCount === 0 && found.failure !== null)
       throw new SearchError(

@@ -1,10 +1,13 @@
-// Finds the records of one topic whose vectors are nearest to a query's. Runs in the look-up thread.
+// Finds the records of one topic whose vectors are nearest to a query's. Runs in a thread of src/web/read/.
+
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { HttpError, isMissingPath } from '../../base/index.ts';
 import type { Decoder, FormerNames } from '../../decoding/index.ts';
+import type { LogReader, Read } from '../read/index.ts';
 import type { ScanRange } from '../scan/index.ts';
-import { fromLog, type KeyLookUp, type KeyTools, RecordFetcher } from '../search/index.ts';
+import { offsetCount } from '../scan/index.ts';
+import { toDocument } from '../search/index.ts';
 import { DamagedStoreError, hasDiverged, namesIn, restOf } from '../store/index.ts';
 import { closenessOf } from './closeness.ts';
 import { dot } from './codes.ts';
@@ -43,71 +46,63 @@ export interface TopicNearest extends Readonly<Counts> {
   readonly isCut: boolean;
 }
 
-export async function topicNearest(
-  lookUp: KeyLookUp & NearestTask,
-  tools: KeyTools,
-  decoder: Decoder,
-): Promise<TopicNearest> {
-  const { topic, count, ranges, isInField, stop } = lookUp;
-  const content = new RecordContent(topic, lookUp.field, decoder, lookUp.formerNames);
-  const fetcher = new RecordFetcher(tools.kafka, lookUp.topicId, decoder);
-  const isStopped = (): boolean => Atomics.load(stop, 0) !== 0;
+export async function topicNearest(task: Read & NearestTask, log: LogReader, decoder: Decoder): Promise<TopicNearest> {
+  const { topic, count, ranges, isInField } = task;
+  const content = new RecordContent(topic, task.field, decoder, task.formerNames);
   for (let wanted = count; ; wanted = Math.min(CANDIDATES_MAX, 8 * wanted)) {
-    const { nearest, files, counts } = await fromFiles(lookUp, wanted, tools);
+    const { nearest, files, counts } = await fromFiles(task, wanted, log);
     const rest = restOf(ranges, files);
-    if (isInField) for (const range of rest) await addScanned(lookUp, range, { content, nearest, counts }, tools);
+    if (isInField) for (const range of rest) await addScanned(task, range, { content, nearest, counts }, log);
     // The files keep the vectors of compacted records for some hours. Reading a record shows whether it is still there.
     const isSure = ({ partition }: Neighbor): boolean =>
-      !lookUp.needsPreviews && lookUp.partitions.some((each) => each.partition === partition && !each.isCompacted);
+      !task.needsPreviews && task.partitions.some((each) => each.partition === partition && !each.isCompacted);
     const candidates = new Map(nearest.sorted().map((each) => [`${each.partition} ${each.offset}`, each]));
     const neighbors: TopicNearest['neighbors'][number][] = nearest.sorted().filter(isSure);
-    await fetcher.read(
-      [...candidates.values()]
-        .filter((each) => !isSure(each))
-        .map(({ partition, offset }) => ({ topic, partition, offset, timestamp: 0 })),
-      (document) => {
+    await log.fetch(
+      [...candidates.values()].filter((each) => !isSure(each)),
+      async (record, partition) => {
+        const document = await toDocument(record, topic, partition, decoder);
         const neighbor = candidates.get(`${document.partition} ${document.offset}`)!;
         const text = isInField ? undefined : content.text(document, PREVIEW_LENGTH);
         const preview = typeof text === 'string' ? text : undefined;
         if (neighbor.stamp === stampOf(document.timestamp)) neighbors.push({ ...neighbor, preview });
       },
-      isStopped,
     );
-    if (isStopped()) throw new Error('the request has ended');
+    if (log.isStopped) throw new Error('the request has ended');
     const isCut = neighbors.length < count && candidates.size === wanted;
     if (isCut && wanted < CANDIDATES_MAX) continue;
-    const offsets = rest.reduce((sum, { from, to }) => sum + to - from, 0);
+    const offsets = offsetCount(rest);
     const [lagRecords, scannedRecords] = isInField ? [0, offsets] : [offsets, 0];
     return { neighbors: neighbors.sort(byCloseness).slice(0, count), ...counts, lagRecords, scannedRecords, isCut };
   }
 }
 
 async function fromFiles(
-  lookUp: KeyLookUp & NearestTask,
+  task: Read & NearestTask,
   count: number,
-  { onProblem }: KeyTools,
+  { report }: LogReader,
 ): Promise<{ nearest: Nearest; files: Covering[]; counts: Counts }> {
-  const { folder, ranges, closenessMin } = lookUp;
+  const { folder, ranges, closenessMin } = task;
   for (let starts = 1; ; starts++) {
     const named = parseNames(folder === undefined ? [] : namesIn(folder));
-    for (const own of lookUp.partitions)
+    for (const own of task.partitions)
       named.set(own.partition, named.get(own.partition)?.filter((file) => !hasDiverged(own, file)) ?? []);
     const files = ranges.flatMap((range) => covering(named.get(range.partition) ?? [], range));
     const nearest = new Nearest(count, closenessMin);
     const counts: Counts = { vectorCount: 0, failedRecords: 0, failure: null };
     try {
-      for (let at = 0; at < files.length && Atomics.load(lookUp.stop, 0) === 0; at += FILES_AT_ONCE) {
+      for (let at = 0; at < files.length && Atomics.load(task.stop, 0) === 0; at += FILES_AT_ONCE) {
         using stack = new DisposableStack();
         const open = files
           .slice(at, at + FILES_AT_ONCE)
           .map((each) => ({ ...each, file: stack.use(new VectorFile(join(folder!, each.name))) }));
         for (const each of open) {
-          checkLength(each.file, lookUp.vector);
-          addCounts(counts, each.file.head, each, allowedIn(lookUp, each.partition));
+          checkLength(each.file, task.vector);
+          addCounts(counts, each.file.head, each, allowedIn(task, each.partition));
         }
         await addStored(
           open.filter(({ file }) => file.head.count > 0),
-          lookUp,
+          task,
           nearest,
         );
       }
@@ -116,7 +111,7 @@ async function fromFiles(
       if (starts >= STARTS_MAX || !(error instanceof DamagedStoreError || isMissingPath(error))) throw error;
       if (!(error instanceof DamagedStoreError)) continue;
       rmSync(error.cause as string, { force: true });
-      onProblem(`${error.message}; its vectors are copied from another node, or made again`);
+      report(`${error.message}; its vectors are copied from another node, or made again`);
     }
   }
 }
@@ -134,16 +129,16 @@ function checkLength({ head }: VectorFile, { length }: Float32Array): void {
 }
 
 async function addScanned(
-  lookUp: KeyLookUp & NearestTask,
+  task: Read & NearestTask,
   range: ScanRange,
   { content, nearest, counts }: { readonly content: RecordContent; readonly nearest: Nearest; readonly counts: Counts },
-  tools: KeyTools,
+  log: LogReader,
 ): Promise<void> {
-  const { vector: query, metric } = lookUp;
+  const { vector: query, metric } = task;
   const { partition } = range;
   const queryLength = Math.sqrt(dot(query, query));
-  const allowed = allowedIn(lookUp, partition);
-  for await (const records of fromLog(lookUp, range, tools))
+  const allowed = allowedIn(task, partition);
+  for await (const records of log.records(range))
     for (const record of records) {
       const { offset } = record;
       const document = await content.document(record, partition);

@@ -7,8 +7,8 @@ import { startWeb, type TestWeb } from '../host/support/web.ts';
 
 const FIRST_MS = Date.now() - 3_600_000;
 const ascending = Array.from({ length: 100 }, (_, at) => 1_000 + at);
-/** Three topics are searched at once, so the last one begins when hits are known. */
-const TIMES = { a: ascending, b: ascending, c: ascending, d: [500, 501, 9_000, ...ascending, 7, 600] };
+/** Four topics are searched at once, so the last one begins when hits are known. */
+const TIMES = { a: ascending, b: ascending, c: ascending, cc: ascending, d: [500, 501, 9_000, ...ascending, 7, 600] };
 let web: TestWeb;
 
 before(async () => {
@@ -32,7 +32,7 @@ async function search(topics: string, body: object) {
 }
 
 test('a scan for the newest leaves out only what is older than its hits', async () => {
-  const { times, relation, skipped, running } = await search('a,b,c,d', {});
+  const { times, relation, skipped, running } = await search('a,b,c,cc,d', {});
   assert.deepEqual([times, relation, running.isComplete], [[9_000, 1_099], 'gte', false]);
   assert(skipped >= 2, `${skipped} records were left out`);
 });

@@ -5,12 +5,12 @@ import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { changeSettings, createTopics, deleteTopics, ResourceType, sendRecords } from '../../../src/client/index.ts';
+import { ReadPool } from '../../../src/web/read/pool.ts';
 import { SchemaStore } from '../../../src/web/registry/index.ts';
 import { register } from '../../../src/web/registry/registration.ts';
 import { SchemaRegistry } from '../../../src/web/registry/schema-registry.ts';
 import { answerOf } from '../../../src/web/search/engine/answer.ts';
 import { SearchEngine } from '../../../src/web/search/engine/engine.ts';
-import { LookUps } from '../../../src/web/search/index/look-ups.ts';
 import { Store } from '../../../src/web/store/store.ts';
 import { eventually } from '../../support/patience.ts';
 import { type DiskServer, startDiskServer } from '../scan/support/disk-server.ts';
@@ -19,7 +19,7 @@ describe('index and scan agree', () => {
   let folder: string;
   let disk: DiskServer;
   let store: Store;
-  let indexes: LookUps;
+  let indexes: ReadPool;
 
   before(async () => {
     folder = await mkdtemp(join(tmpdir(), 'chronik-histories-'));
@@ -37,7 +37,7 @@ describe('index and scan agree', () => {
       ],
     });
     store = new Store(disk.services.host);
-    indexes = new LookUps(disk.services.host, store);
+    indexes = new ReadPool(disk.services.host, store);
   });
   after(async () => {
     await Promise.all([store.close(), indexes.close()]);
@@ -50,7 +50,7 @@ describe('index and scan agree', () => {
       { key: Buffer.from(key), value: Buffer.from(value), timestamp: Date.now() },
     ]);
 
-  async function search(index: LookUps | undefined, topic: string, query: string) {
+  async function search(index: ReadPool | undefined, topic: string, query: string) {
     const engine = new SearchEngine(index);
     const prepared = await engine.prepare(disk.services, topic, {
       query: { query_string: { query } },

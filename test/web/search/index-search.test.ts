@@ -56,7 +56,7 @@ test('an error that says nothing about a part is not taken for damage', async (t
   t.mock.method(PartFile.prototype, 'bytesOf', () => {
     throw error;
   });
-  await assert.rejects(log.search(BY_KEY), error);
+  await assert.rejects(log.search(BY_KEY), /so the topic is scanned: a bug/);
   assert.deepEqual(log.damaged, []);
 });
 

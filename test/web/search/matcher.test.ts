@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { workerFile } from '../../../src/base/index.ts';
 import { Encoder, type SchemaSource, type StoredSchema } from '../../../src/decoding/index.ts';
 import { buildBatch } from '../../../src/protocol/index.ts';
-import type { Findings } from '../../../src/web/search/collect/collector.ts';
+import makeMatcher from '../../../src/web/read/matcher.worker.ts';
+import type { Findings } from '../../../src/web/search/collect/tally.ts';
 import { namesOf } from '../../../src/web/search/document/field.ts';
-import makeMatcher from '../../../src/web/search/matcher.worker.ts';
 import { compileRequest } from '../../../src/web/search/request/search-request.ts';
 
 const fields = [
@@ -52,7 +53,13 @@ for (const { type, versions, value, found } of TOPICS) {
   const scan = async (body: object) => {
     const bytes = await new Encoder(schemas).encode(value, { schemaId: 1 });
     const record = { offset: 0, timestamp: 0, key: Buffer.from('k'), value: bytes, headers: [] };
-    const matcher = await makeMatcher({ topic: 'orders', body: JSON.stringify(body), nowMs: 0 }, { schemas });
+    const matcher = await makeMatcher(
+      {
+        program: workerFile('web/search/collect/search').href,
+        task: { topic: 'orders', body: JSON.stringify(body), nowMs: 0 },
+      },
+      { schemas },
+    );
     for (const offset of [0, 1]) await matcher.match({ ...record, offset }, 0);
     return { isSkipped: matcher.canSkip?.(buildBatch([record])) === true, ...(matcher.summary!() as Findings) };
   };

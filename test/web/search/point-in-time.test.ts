@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { sendRecords } from '../../../src/client/index.ts';
 import { searchModule } from '../../../src/web/elastic/index.ts';
+import { ReadPool } from '../../../src/web/read/pool.ts';
 import { type ScanEvent, Scanner, type ScanRequest } from '../../../src/web/scan/index.ts';
 import { idOfState, readPointInTime } from '../../../src/web/search/engine/paging-ids.ts';
-import { LookUps } from '../../../src/web/search/index/look-ups.ts';
 import { startWeb, type TestWeb } from '../host/support/web.ts';
 import type { Json } from './reference/recorded.ts';
 
@@ -68,12 +68,7 @@ test('pages by _doc have each match once, and together read the topic a few time
 
 test('a page is scanned if the store has lost one of its hits to a deletion', async (t) => {
   const findings = { total: 1, scoreMax: 0, hits: [], aggregations: [], aggregationBytes: 0, lacksHits: true };
-  t.mock.method(LookUps.prototype, 'lookUp', async () => ({
-    findings,
-    rest: [],
-    records: 400,
-    isComplete: true,
-  }));
+  t.mock.method(ReadPool.prototype, 'attempt', async () => ({ result: findings, rest: [], indexedRecords: 400 }));
   assert.equal((await post('/_search', { pit: { id: await open('logs') } })).body.hits.hits.length, 10);
   assert.equal((await post('/logs/_search?scroll=1m', { sort: 'n' })).body.hits.hits.length, 10);
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Collector, type Findings } from '../../../src/web/search/collect/collector.ts';
+import { type Findings, Tally } from '../../../src/web/search/collect/tally.ts';
 import { compileRequest } from '../../../src/web/search/request/search-request.ts';
 import type { Statistics } from '../../../src/web/search/score/statistics.ts';
 import { PartFile } from '../../../src/web/store/index.ts';
@@ -130,7 +130,7 @@ for (let seed = firstSeed(); seed < firstSeed() + seedCount(1); seed++)
             for (const document of documents) wanted.count(statistics, document);
             assert.deepEqual(await log.statistics(body), statistics, title);
           }
-          const loop = new Collector(compileRequest(body, 0, { analyzer, statistics }));
+          const loop = new Tally(compileRequest(body, 0, { analyzer, statistics }));
           for (const document of documents) loop.add(document);
           const expected = loop.findings();
           const { findings, rest, isComplete } = await log.search(body, { statistics });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Collector, type Findings, mergeFindings } from '../../../src/web/search/collect/collector.ts';
+import { type Findings, mergeFindings, Tally } from '../../../src/web/search/collect/tally.ts';
 import { compileRequest } from '../../../src/web/search/request/search-request.ts';
 import { withFolder } from '../../support/process.ts';
 import { firstSeed } from '../../support/seeds.ts';
@@ -53,7 +53,7 @@ test('searches that follow each other in large parts answer as a plain loop does
         return [total, request.aggregations.finish(aggregations)];
       };
       const loopOver = (some: typeof documents): Findings => {
-        const collector = new Collector(request);
+        const collector = new Tally(request);
         for (const document of some) collector.add(document);
         return collector.findings();
       };
@@ -91,7 +91,7 @@ test('a prefix ends alike in the store and in a loop when a colour parts a lette
     await log.catchUp(log.open());
     for (const field of ['w', 'w.keyword']) {
       const body = { query: { prefix: { [field]: 'xy' } } };
-      const loop = new Collector(compileRequest(body, 0));
+      const loop = new Tally(compileRequest(body, 0));
       const matches = [0, 1].map((offset) => loop.add(log.document(offset)!));
       assert.deepEqual([matches, (await log.search(body)).findings.total], [[false, true], 1]);
     }

@@ -14,7 +14,6 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { searchIndexes } from '../../../src/web/search/index/index-search.ts';
 import { PURGE_MS } from '../../../src/web/store/follower/partition-index.ts';
 import { DiskBudget } from '../../../src/web/store/index.ts';
 import { partsIn } from '../../../src/web/store/parts/names.ts';
@@ -308,12 +307,7 @@ test('offsets that only the leader still has are left to the scan', async (t) =>
   const { log, index } = await indexed(t);
   log.facts = { from: 40, revision: 'repaired' };
   await log.catchUp(index);
-  const lookUp = { ...log.lookUp, ranges: [{ partition: 0, from: 0, to: 50 }] };
-  const { findings, rest } = await searchIndexes(
-    lookUp,
-    { topic: 'orders', body: '{}', nowMs: 0, analyzer: 'standard' },
-    log.tools,
-  );
+  const { findings, rest } = await log.search({}, {}, { ranges: [{ partition: 0, from: 0, to: 50 }] });
   assert.deepEqual([findings.total, rest], [10, [{ partition: 0, from: 0, to: 40 }]]);
 });
 

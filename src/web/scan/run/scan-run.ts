@@ -1,3 +1,4 @@
+import { offsetCount } from '../offset-count.ts';
 import type { ScanHit, ScanProgress, ScanRange } from '../types.ts';
 import type { ScanTask, SliceOrder, SliceResult } from '../work/messages.ts';
 import { HitMerge } from './hit-merge.ts';
@@ -54,7 +55,7 @@ export class ScanRun implements SliceGiver {
     const byPartition = Map.groupBy(skips, ({ partition }) => partition);
     for (const each of this.#partitions) each.skip(byPartition.get(each.partition) ?? []);
     this.#merge = new HitMerge(this.#partitions, task.isNewestFirst);
-    const totalRecords = ranges.reduce((sum, { from, to }) => sum + to - from, 0);
+    const totalRecords = offsetCount(ranges);
     this.#progress = { scannedRecords: 0, scannedBytes: 0, totalRecords, hits: 0, place: null };
   }
 

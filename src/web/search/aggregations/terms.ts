@@ -12,6 +12,8 @@ import type { ValueSource } from './source.ts';
 import { type CountedTexts, TextCounts } from './text-counts.ts';
 
 const SIZE_MAX = 2 ** 31 - 1;
+/** The counts of this many threads are kept as they are, which saves adding the largest to a table. Further ones share one. */
+const UNMERGED_MAX = 2;
 
 interface State {
   readonly buckets: Map<Scalar, Bucket>;
@@ -82,7 +84,13 @@ export function terms(
     },
     merge(into, from) {
       into.hasDates ||= from.hasDates;
-      into.counted.push(...from.counted);
+      for (const each of from.counted) {
+        if (into.counted.length < UNMERGED_MAX) into.counted.push(each);
+        else {
+          into.counted[UNMERGED_MAX] ??= new TextCounts();
+          entries.takeBytes((into.counted[UNMERGED_MAX] as TextCounts).addAll(each));
+        }
+      }
       buckets.mergeMaps(into.buckets, from.buckets);
     },
     finish(state) {

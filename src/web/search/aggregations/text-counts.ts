@@ -50,6 +50,13 @@ export class TextCounts implements CountedTexts {
     return this.#table.bytes + this.counts.byteLength - before;
   }
 
+  /** Returns the memory that it has taken. */
+  addAll(other: CountedTexts): number {
+    const before = this.#table.bytes + this.counts.byteLength;
+    eachText(other, (texts, at, count) => this.#add(texts, at, count));
+    return this.#table.bytes + this.counts.byteLength - before;
+  }
+
   addString(text: string, count: number): void {
     this.#count(this.#table.numberOfString(text), count);
   }
@@ -59,7 +66,7 @@ export class TextCounts implements CountedTexts {
     // The largest list is only read, since adding to a large table takes much longer.
     const most = maxOf(others.map(({ texts }) => texts.length));
     const largest = others.find(({ texts }) => texts.length === most);
-    for (const each of others) if (each !== largest) eachText(each, (texts, at, count) => this.#add(texts, at, count));
+    for (const each of others) if (each !== largest) this.addAll(each);
     if (largest !== undefined)
       eachText(largest, (texts, at, count) => {
         const own =

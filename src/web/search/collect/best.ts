@@ -10,17 +10,14 @@ export class Best<Entry extends Ranked> {
   /** The last of the best entries, once there are enough. Anything that ranks lower is dropped at once. */
   #limit: Entry | undefined;
 
-  constructor(request: Pick<SearchRequest, 'sort' | 'after' | 'from' | 'size'>) {
+  /** `limit`: the last of the best entries that are known elsewhere. */
+  constructor(request: Pick<SearchRequest, 'sort' | 'after' | 'from' | 'size'>, limit?: Entry) {
+    this.#limit = limit;
     this.#request = request;
     this.#countMax = request.from + request.size;
   }
 
-  /** The entry that another must outrank to be among the best, as far as it is known without sorting. */
-  get limit(): Entry | undefined {
-    return this.#limit;
-  }
-
-  /** As `limit`, but up to date. */
+  /** The entry that another must outrank to be among the best; undefined while there are too few. */
   last(): Entry | undefined {
     if (this.#entries.length > this.#countMax || (this.#entries.length === this.#countMax && this.#limit === undefined))
       this.#cut();
@@ -38,7 +35,7 @@ export class Best<Entry extends Ranked> {
   }
 
   couldRank(value: number): boolean {
-    if (this.#entries.length < this.#countMax || Math.abs(value) === Number.MAX_VALUE) return true;
+    if (Math.abs(value) === Number.MAX_VALUE) return true;
     this.last();
     return !this.isOutranked(value);
   }

@@ -1,7 +1,7 @@
 import { partitionKey } from '../../../client/index.ts';
 import { toJson } from '../../../decoding/index.ts';
 import { withTypes } from '../aggregations/typed-names.ts';
-import type { Findings, FoundHit } from '../collect/collector.ts';
+import type { Findings, FoundHit } from '../collect/tally.ts';
 import { idOf } from '../document/document.ts';
 import type { SearchRequest } from '../request/search-request.ts';
 import type { RunningSearch } from './running-search.ts';

@@ -1,6 +1,7 @@
 import { memoryPlan } from '../../../config/index.ts';
 import { toJson } from '../../../decoding/index.ts';
 import { FairLimiter, type WebServices } from '../../api/index.ts';
+import type { ReadPool } from '../../read/index.ts';
 import { scanHints } from '../../scan/index.ts';
 import { warningsOf } from '../advice/query-warnings.ts';
 import { assertReadable } from '../query/compile.ts';
@@ -12,7 +13,6 @@ import { splitPointInTime } from './point-in-time.ts';
 import { fruitlessHint, visibleHints } from './query-advice.ts';
 import { RunningSearch } from './running-search.ts';
 import { SampledHints } from './sampled-hints.ts';
-import type { SearchIndex } from './search-index.ts';
 import { chosenTopics, sameTopics, type TopicChoice, withRecords } from './topics.ts';
 
 /** Maximum number of searches that run, and that wait for their turn. More are refused, as in Elasticsearch. */
@@ -29,16 +29,16 @@ export interface Search {
 
 /** Runs the searches of all users. */
 export class SearchEngine {
-  readonly index: SearchIndex | undefined;
+  readonly pool: ReadPool | undefined;
   startedCount = 0;
   readonly #sampled = new SampledHints(this);
   readonly #turns = new FairLimiter(RUNNING_MAX);
   readonly #largeTurns: FairLimiter;
   #count = 0;
 
-  /** `scale`: that of the memory plan. */
-  constructor(index: SearchIndex | undefined, scale = 1) {
-    this.index = index;
+  /** Without a pool, everything is scanned. `scale`: that of the memory plan. */
+  constructor(pool: ReadPool | undefined, scale = 1) {
+    this.pool = pool;
     this.#largeTurns = new FairLimiter(Math.max(1, Math.floor(LARGE_RUNNING_MAX * scale)));
   }
 
@@ -60,14 +60,14 @@ export class SearchEngine {
     const { body, pit } = splitPointInTime(given, expression);
     const request = compileRequest(body, nowMs, { aggregationBytesMax });
     // Most searches name one topic. Asking for its store beside its metadata saves a round trip.
-    const stored = request.isCurrent ? undefined : this.index?.partitionsOf(expression);
+    const stored = request.isCurrent ? undefined : this.pool?.partitionsOf(expression);
     const chosen = await (pit === undefined
       ? chosenTopics(services.kafka, expression, { ...choice, needsRead: true })
       : sameTopics(services.kafka, pit.topics));
     const topics = await withRecords(services.kafka, chosen);
     const running = new RunningSearch({
       services,
-      index: this.index,
+      pool: this.pool,
       topics: new Map(topics.map(({ name, topicId }) => [name!, topicId])),
       partitionCounts: new Map(chosen.map(({ name, partitions }) => [name!, partitions.length])),
       described: topics,

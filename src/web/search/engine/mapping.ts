@@ -1,15 +1,23 @@
+import { Limiter, workerFile } from '../../../base/index.ts';
+import type { MetadataResponseTopic } from '../../../protocol/generated/metadata.ts';
 import type { WebServices } from '../../api/index.ts';
-import { isText } from '../../values/index.ts';
+import { newestOffsets, type ReadPool, readWhole } from '../../read/index.ts';
+import { offsetCount } from '../../scan/index.ts';
 import { type FieldTypes, typeOf } from '../document/field-types.ts';
-import { isObject } from '../request/json-object.ts';
+import { commonType, type FieldKinds, type ValueType } from './field-kinds.worker.ts';
+import { readableRanges } from './readable-ranges.ts';
 import { topicTypes } from './topic-types.ts';
 
 /** Newest records of a topic whose fields are described. */
 const RECORDS = 200;
 const FIELDS_MAX = 1_000;
+/** Compaction and transactions leave offsets without a record. The newest offsets are widened this often by this factor. */
+const [WIDENINGS_MAX, WIDENING] = [6, 4];
+const TOPICS_AT_ONCE = 16;
 
-/** The search engine, which also asks for mappings itself. */
+/** The search engine, as its hints use it. */
 export interface Searcher {
+  readonly pool: ReadPool | undefined;
   answer(services: WebServices, topic: string, body: unknown, signal: AbortSignal): Promise<string>;
 }
 
@@ -29,24 +37,47 @@ const PLACE: Readonly<Record<string, Mapping>> = {
 };
 
 /**
- * The fields of a topic, as its newest records have them: there is no other mapping, and each record may have fields of
- * its own.
+ * The fields of topics by name, as their newest records have them: there is no other mapping, and each record may have
+ * fields of its own. The caller checks that its user may read the topics.
  */
-export async function mappingOf(
-  engine: Searcher,
+export async function mappingsOf(
+  { pool }: Pick<Searcher, 'pool'>,
   services: WebServices,
-  topic: string,
+  topics: readonly MetadataResponseTopic[],
+  signal: AbortSignal,
+): Promise<Map<string, Mapping>> {
+  const limiter = new Limiter(TOPICS_AT_ONCE);
+  const entryOf = async (topic: MetadataResponseTopic): Promise<[string, Mapping]> => {
+    signal.throwIfAborted();
+    return [topic.name!, await mappingOf(pool, services, topic, signal)];
+  };
+  return new Map(await Promise.all(topics.map((topic) => limiter.run(() => entryOf(topic)))));
+}
+
+async function mappingOf(
+  pool: ReadPool | undefined,
+  services: WebServices,
+  { name, topicId, partitions: { length } }: MetadataResponseTopic,
   signal: AbortSignal,
 ): Promise<Mapping> {
-  const body = { size: RECORDS, track_total_hits: false, _source: ['key', 'value', 'headers'], timeout: '5s' };
-  const { hits } = JSON.parse(await engine.answer(services, topic, body, signal)) as {
-    hits: { hits: readonly { _source: object }[] };
-  };
-  const mapping: Mapping = { properties: { ...PLACE } };
-  const budget = { left: FIELDS_MAX };
-  for (const { _source } of hits.hits) describe(mapping, _source, budget);
-  const analyzer = await services.host.ownNode.ask('analyzer', topic);
-  declareTypes(mapping.properties!['value'] ?? {}, '', await topicTypes(services.host, topic, analyzer));
+  const { kafka, host } = services;
+  const topic = name!;
+  const partitions = (await pool?.partitionsOf(topic, topicId)) ?? [];
+  const all = await readableRanges(kafka, topic, partitions, length);
+  const read = { topic, topicId, partitions, program: workerFile('web/search/engine/field-kinds'), task: topic };
+  let found: readonly FieldKinds[] = [];
+  for (let round = 0, count = RECORDS; round <= WIDENINGS_MAX; round++, count *= WIDENING) {
+    found = await readWhole<FieldKinds>(services, pool, { ...read, ranges: newestOffsets(all, count) }, signal);
+    if (count >= offsetCount(all) || found.reduce((sum, { records }) => sum + records, 0) >= RECORDS) break;
+  }
+  const types = new Map<string, ValueType>();
+  for (const each of found) for (const [path, type] of each.types) types.set(path, commonType(types.get(path), type));
+  const sides = found.some(({ records }) => records > 0) ? { key: {}, value: {}, headers: {} } : {};
+  const mapping: Mapping = { properties: { ...PLACE, ...sides } };
+  for (const path of [...types.keys()].sort().slice(0, FIELDS_MAX))
+    describe(mapping, JSON.parse(path), types.get(path)!);
+  const analyzer = partitions[0]?.analyzer ?? (await host.ownNode.ask('analyzer', topic));
+  declareTypes(mapping.properties!['value'] ?? {}, '', await topicTypes(host, topic, analyzer));
   if (analyzer !== 'standard') nameAnalyzer(mapping, analyzer);
   return mapping;
 }
@@ -73,30 +104,20 @@ export function typesIn({ properties, fields }: Mapping, prefix: string): (reado
   ]);
 }
 
-function describe(mapping: Mapping, value: unknown, budget: { left: number }): void {
-  if (value === null || value === undefined) return;
-  if (Array.isArray(value)) for (const each of value) describe(mapping, each, budget);
-  else if (isObject(value)) {
-    mapping.properties ??= {};
-    delete mapping.type;
-    delete mapping.fields;
-    for (const [name, each] of Object.entries(value)) {
-      if (!Object.hasOwn(mapping.properties, name)) {
-        if (budget.left-- <= 0) return;
-        Object.defineProperty(mapping.properties, name, { value: {}, enumerable: true, writable: true });
-      }
-      describe(mapping.properties[name]!, each, budget);
+/** A field that is an object in some records is one in the mapping. */
+function describe(root: Mapping, path: readonly string[], type: ValueType): void {
+  let mapping = root;
+  for (const name of path) {
+    if (mapping.type !== undefined) {
+      delete mapping.type;
+      delete mapping.fields;
     }
-  } else if (mapping.properties === undefined && (mapping.type === undefined || valueType(value) !== mapping.type)) {
-    const areNumbers = typeof value === 'number' && (mapping.type === 'long' || mapping.type === 'double');
-    const type = mapping.type === undefined ? valueType(value) : areNumbers ? 'double' : 'text';
-    mapping.type = type;
-    if (type === 'text') mapping.fields = { keyword: { type: 'keyword' } };
+    mapping.properties ??= {};
+    if (!Object.hasOwn(mapping.properties, name))
+      Object.defineProperty(mapping.properties, name, { value: {}, enumerable: true, writable: true });
+    mapping = mapping.properties[name]!;
   }
-}
-
-function valueType(value: unknown): string {
-  if (typeof value === 'boolean') return 'boolean';
-  if (typeof value === 'number') return Number.isInteger(value) ? 'long' : 'double';
-  return isText(String(value)) ? 'text' : 'date';
+  if (mapping.properties !== undefined) return;
+  mapping.type = type;
+  if (type === 'text') mapping.fields = { keyword: { type: 'keyword' } };
 }

@@ -3,9 +3,10 @@ import { hintFor, type QueryHint, smallOperatorHint, unknownFieldHint } from '..
 import { substringQueries } from '../advice/substrings.ts';
 import { translate } from '../query/comparisons.ts';
 import type { TypedQuery } from '../query/context.ts';
-import { mappingOf, type Searcher, typesIn } from './mapping.ts';
+import { mappingsOf, type Searcher, typesIn } from './mapping.ts';
+import { chosenTopics } from './topics.ts';
 
-/** The fields of each topic cost a search, so they are looked up only until all of the query's are known. */
+/** The fields of each topic cost a read, so they are looked up only until all of the query's are known. */
 const TOPICS_AT_ONCE = 5;
 const SUBSTRING_TIMEOUT = '1s';
 
@@ -60,11 +61,11 @@ async function mistakeHint(
   const known = new Set<string>();
   let hint: QueryHint | undefined;
   for (let at = 0; at < topics.length; at += TOPICS_AT_ONCE) {
-    const asking = topics.slice(at, at + TOPICS_AT_ONCE).map((topic) => mappingOf(engine, services, topic, signal));
+    const asking = chosenTopics(services.kafka, topics.slice(at, at + TOPICS_AT_ONCE).join(','), { needsRead: true });
     // Advice must not fail a search that has its result.
-    const mappings = await Promise.all(asking).catch(() => undefined);
+    const mappings = await asking.then((some) => mappingsOf(engine, services, some, signal)).catch(() => undefined);
     if (mappings === undefined) return visible;
-    for (const mapping of mappings) for (const [name] of typesIn(mapping, '')) known.add(name);
+    for (const mapping of mappings.values()) for (const [name] of typesIn(mapping, '')) known.add(name);
     if (!known.has('value')) continue;
     hint = unknownFieldHint(text, [...known]);
     if (hint === undefined) break;

@@ -6,45 +6,48 @@ import { unresolvedWarning } from '../../../decoding/index.ts';
 import type { MetadataResponseTopic } from '../../../protocol/generated/metadata.ts';
 import type { UserName, WebServices } from '../../api/index.ts';
 import {
+  newestOffsets,
+  type ReadPool,
+  type ReadProgress,
+  type ReadState,
+  readTopic,
+  readWhole,
+  type TopicRead,
+} from '../../read/index.ts';
+import {
   type Gap,
   gapError,
   gapWarnings,
-  heldIn,
+  offsetCount,
   type RangeOptions,
   READABLE_ONLY,
   resolveRange,
-  Scanner,
   type ScanProgress,
   type ScanRange,
 } from '../../scan/index.ts';
 import { findMarks, type Marks, type StoredPartition } from '../../store/index.ts';
 import type { QueryWarnings } from '../advice/query-warnings.ts';
 import { aggregationsTooLarge } from '../aggregations/entries.ts';
-import { type Findings, mergeFindings, needsOnlyBest, textLength } from '../collect/collector.ts';
+import { bestHits, type Findings, mergeFindings, needsOnlyBest, textLength } from '../collect/tally.ts';
 import { boundsOf, mayMatchIn, rangesWithin } from '../query/prefilter.ts';
 import { SearchError } from '../request/search-error.ts';
 import { compileTask, type SearchRequest } from '../request/search-request.ts';
+import type { SearchTask } from '../request/task.ts';
+import { mergeStatistics, type Statistics } from '../score/statistics.ts';
 import { offsetWindows } from './offset-windows.ts';
 import type { PointInTime } from './paging-ids.ts';
 import { rangesAt } from './point-in-time.ts';
-import { countOf, type IndexQuery, rounds, type SearchIndex } from './search-index.ts';
-import { sharedLookUp } from './shared-look-up.ts';
-import { topicStatistics } from './topic-statistics.ts';
+import { readableRanges, toldRanges } from './readable-ranges.ts';
 import { type SharedTask, topicTask } from './topic-task.ts';
 
 /** Maximum number of topics that one search reads concurrently. */
-const TOPICS_AT_ONCE = 3;
-/** Maximum text of the best hits of all topics, which are kept until the search ends. */
+const TOPICS_AT_ONCE = 4;
+/** Maximum text of the best hits. */
 const KEPT_MB_MAX = 128;
-
-export interface SearchProgress {
-  /** How many of `totalRecords` were scanned, or skipped because they cannot match. */
-  scannedRecords: number;
-  scannedBytes: number;
-  /** Records that an index covered. */
-  indexedRecords: number;
-  totalRecords: number;
-}
+/** Records of a topic in which words are counted for scores. More would make each search slower, and hardly change the order. */
+const SAMPLE_RECORDS = 50_000;
+/** The aggregations of finished topics are merged once they take this much more than twice the merged ones. */
+const UNMERGED_BYTES = 2 ** 20;
 
 /** A partition that was not searched completely. */
 export interface Failure {
@@ -57,11 +60,12 @@ export interface Failure {
   readonly offset?: number;
 }
 
-interface TopicState {
-  readonly indexed: readonly Findings[];
-  readonly scanned: readonly Findings[];
-  readonly progress: SearchProgress;
-}
+type TopicState = Pick<ReadState<Findings>, 'results' | 'progress' | 'unresolved'>;
+
+/** A topic of a search, and the request as its threads get it. */
+type Target = Pick<TopicRead<Findings>, 'topic' | 'topicId' | 'analyzer' | 'partitions'> & {
+  readonly task: SearchTask;
+};
 
 /** In each partition, all records before the offset are older than the time. */
 interface Starts {
@@ -78,14 +82,13 @@ export class RunningSearch {
   isTimedOut = false;
   /** Set by the engine: what the query probably does not mean, and how to make it faster. */
   advice: QueryWarnings & { readonly hints?: readonly string[] } = { warnings: [] };
-  /** Set by the engine: what the searches for vectors say whose results the query has. */
+  /** Set by the engine: the warnings and failures of the preceding search for vectors. */
   earlier: Readonly<Record<'warnings' | 'hints', Iterable<string>>> & { readonly failures?: readonly Failure[] } = {
     warnings: [],
     hints: [],
   };
   readonly #services: WebServices;
-  readonly #scanner: Scanner;
-  readonly #index: SearchIndex | undefined;
+  readonly #pool: ReadPool | undefined;
   /** Topic ids by name. */
   readonly #topics: ReadonlyMap<string, string>;
   readonly #partitionCounts: ReadonlyMap<string, number>;
@@ -102,11 +105,14 @@ export class RunningSearch {
   /** An index or a scan has stopped counting. */
   #isCut = false;
   #aggregationBytes = 0;
-  #keptLength = 0;
+  /** The best hits of the topics that were searched to their end. Their states have none. */
+  #finishedHits: Findings['hits'] = [];
+  /** The other results of these topics, most of them merged into the first. Their states have none. */
+  #finished: Findings[] = [];
 
   constructor(options: {
     readonly services: WebServices;
-    readonly index: SearchIndex | undefined;
+    readonly pool: ReadPool | undefined;
     readonly topics: ReadonlyMap<string, string>;
     /** The number of partitions of each requested topic. */
     readonly partitionCounts: ReadonlyMap<string, number>;
@@ -130,8 +136,7 @@ export class RunningSearch {
     this.request = options.request;
     this.pit = options.pit;
     this.#services = options.services;
-    this.#scanner = new Scanner(options.services);
-    this.#index = options.index;
+    this.#pool = options.pool;
     this.#topics = options.topics;
     this.#task = options.task;
     this.#ranges = options.ranges;
@@ -162,10 +167,9 @@ export class RunningSearch {
         ...[...others].map((text) => `the result for ${topic} is incomplete: ${text}`),
       ];
     });
-    const unresolved = [...this.#states].flatMap(([topic, { indexed, scanned }]) => {
-      const why = [...indexed, ...scanned].find((each) => each.unresolved !== undefined)?.unresolved;
-      return why === undefined ? [] : unresolvedWarning(topic, why);
-    });
+    const unresolved = [...this.#states].flatMap(([topic, { unresolved: why }]) =>
+      why === undefined ? [] : unresolvedWarning(topic, why),
+    );
     return [...missing, ...unresolved];
   }
 
@@ -203,16 +207,13 @@ export class RunningSearch {
 
   /** The results so far. */
   findings(): Findings {
-    return mergeFindings(
-      this.request,
-      [...this.#states.values()].flatMap(({ indexed, scanned }) => [...indexed, ...scanned]),
-    );
+    return mergeFindings(this.request, this.#results(), this.#finishedHits);
   }
 
-  progress(): SearchProgress {
+  progress(): ReadProgress {
     const sum = { scannedRecords: 0, scannedBytes: 0, indexedRecords: 0, totalRecords: 0 };
     for (const { progress } of this.#states.values())
-      for (const name of Object.keys(sum) as (keyof SearchProgress)[]) sum[name] += progress[name];
+      for (const name of Object.keys(sum) as (keyof ReadProgress)[]) sum[name] += progress[name];
     return sum;
   }
 
@@ -230,12 +231,32 @@ export class RunningSearch {
       for (let partition = 0; partition < this.#partitionCounts.get(topic)!; partition++)
         this.#fail({ topic, partition, error });
     }
-    const { indexed = [], scanned = [] } = this.#states.get(topic) ?? {};
-    for (const { hits } of [...indexed, ...scanned]) for (const hit of hits) this.#keptLength += textLength(hit);
+    this.#finish(topic);
+  }
+
+  #results(): Findings[] {
+    return [...this.#finished, ...[...this.#states.values()].flatMap(({ results }) => results)];
+  }
+
+  /** Merges the results of a topic with those before it, so that many topics need the memory of one. */
+  #finish(topic: string): void {
+    const state = this.#states.get(topic);
+    if (state === undefined) return;
+    const { request } = this;
+    this.#finishedHits = bestHits(request, state.results, this.#finishedHits);
+    this.#finished.push(...state.results.map((each) => ({ ...each, hits: [] })));
+    this.#states.set(topic, { ...state, results: [] });
+    const bytes = aggregationBytesOf(this.#finished);
+    if (this.#topics.size > 1 && bytes > UNMERGED_BYTES + 2 * (this.#finished[0]?.aggregationBytes ?? 0)) {
+      this.#finished = [mergeFindings(request, this.#finished)];
+      this.#aggregationBytes += aggregationBytesOf(this.#finished) - bytes;
+    }
     const megabytes = Math.floor(KEPT_MB_MAX * memoryPlan(this.#services.config).scale);
-    if (this.#keptLength <= megabytes * 2 ** 20) return;
+    if (this.#finishedHits.reduce((sum, hit) => sum + textLength(hit), 0) <= megabytes * 2 ** 20) return;
     this.#end.abort();
-    throw new SearchError(`the hits of all topics have more than ${megabytes} MB: lower size, or search fewer topics`);
+    throw new SearchError(
+      `the hits of all topics have more than ${megabytes} MB: lower size, or choose fields with _source`,
+    );
   }
 
   async #searchTopic(topic: string, signal: AbortSignal): Promise<void> {
@@ -244,88 +265,83 @@ export class RunningSearch {
     if (this.request.isCurrent || own.types?.hasIds === true) {
       own = { ...own, marks: await this.#marks(topic, signal) };
       // The ranges have to include all records that have superseded others.
-      stored = (await this.#index?.partitionsOf(topic, this.#topics.get(topic))) ?? [];
+      stored = (await this.#pool?.partitionsOf(topic, this.#topics.get(topic))) ?? [];
     }
     const request = this.#requests.getOrInsertComputed(own.analyzer, () => compileTask(own));
     const ranges =
       this.#ranges?.get(topic) ?? rangesAt(this.pit, topic, await this.#readableRanges(topic, request, stored));
-    const query = { task: own, stored, address: this.#services.node.facts.kafka, user: this.user };
+    const target = { topic, topicId: this.#topics.get(topic)!, analyzer: own.analyzer, partitions: stored, task: own };
     for (const window of offsetWindows(request, ranges)) {
-      await this.#searchRanges(query, request, window, signal);
-      const { indexed = [], scanned = [] } = this.#states.get(topic) ?? {};
-      const count = [...indexed, ...scanned].reduce((sum, { hits }) => sum + hits.length, 0);
+      await this.#searchRanges(target, request, window, signal);
+      const count = this.#states.get(topic)?.results.reduce((sum, { hits }) => sum + hits.length, 0) ?? 0;
       if (signal.aborted || count >= request.from + request.size) return;
     }
   }
 
   async #storeOf(topic: string): Promise<readonly StoredPartition[]> {
     const [topicId, known = []] = [this.#topics.get(topic)!, await this.#stored];
-    return known[0]?.topicId === topicId ? known : ((await this.#index?.partitionsOf(topic, topicId)) ?? []);
+    return known[0]?.topicId === topicId ? known : ((await this.#pool?.partitionsOf(topic, topicId)) ?? []);
   }
 
   /** Replaces what was found in the topic before. */
   async #searchRanges(
-    query: IndexQuery,
+    target: Target,
     request: SearchRequest,
     ranges: readonly ScanRange[],
     signal: AbortSignal,
   ): Promise<void> {
-    const { topic } = query.task;
-    const progress = { scannedRecords: 0, scannedBytes: 0, indexedRecords: 0, totalRecords: countOf(ranges) };
+    const { topic } = target;
+    const progress = { scannedRecords: 0, scannedBytes: 0, indexedRecords: 0, totalRecords: offsetCount(ranges) };
     if (progress.totalRecords === 0) return;
-    let state: TopicState = { indexed: [], scanned: [], progress };
-    this.#keep(topic, state);
-    const search = await this.#withStatistics(query, request, signal);
-    const { task } = search;
+    this.#keep(topic, { results: [], progress, unresolved: undefined });
+    const statistics = request.wanted.isEmpty ? {} : { statistics: await this.#statistics(target, signal) };
     if (signal.aborted) return;
-    const shares = this.#index && (await sharedLookUp(this.#index, search, request, ranges, signal));
-    // The next page would begin behind the missing hits. When the time is up, no scan can find them.
-    const isFinal = signal.aborted && (this.#ranges ?? this.pit) === undefined;
-    const rest = (shares ?? [{ ranges, answer: undefined }]).flatMap(({ ranges: own, answer }) => {
-      if (answer === undefined || (answer.findings.lacksHits === true && !isFinal)) return own;
-      const indexedRecords = state.progress.indexedRecords + answer.records;
-      state = { ...state, indexed: [...state.indexed, answer.findings], progress: { ...progress, indexedRecords } };
-      if (!answer.isComplete) this.#isCut = true;
-      return answer.rest;
-    });
-    this.#keep(topic, state);
-    if (countOf(rest) === 0) return;
-    const matcher = { program: workerFile('web/search/matcher'), parameter: task };
-    const order = this.request.sort.time ?? 'newest';
     const starts: Starts = { timestampMs: 0, offsets: new Map() };
-    // A scan takes at most one range for each partition, so several ranges need several rounds.
-    for (const round of rounds(rest)) {
-      const before = state;
-      await this.#shorten(topic, starts);
-      for await (const event of this.#scanner.scan(
-        {
-          topic,
-          ranges: round,
-          order,
-          matcher,
-          hitsMax: Number.POSITIVE_INFINITY,
-          starts: starts.offsets,
-          held: heldIn(ranges),
-        },
-        signal,
-      )) {
-        const { scannedRecords, scannedBytes, unreadable } = event.progress;
-        if (unreadable !== undefined) this.#noteUnreadable(topic, unreadable);
-        state = {
-          ...before,
-          scanned: [...before.scanned, ...((event.summaries ?? []) as readonly Findings[])],
-          progress: {
-            ...before.progress,
-            scannedRecords: before.progress.scannedRecords + scannedRecords,
-            scannedBytes: before.progress.scannedBytes + scannedBytes,
-          },
-        };
-        this.#keep(topic, state);
-        if (!event.isComplete) await this.#shorten(topic, starts);
-        else if (starts.offsets.size > 0 && scannedRecords < countOf(round)) this.#isCut = true;
-      }
+    const { aggregationBytesMax = Number.POSITIVE_INFINITY } = this.#task;
+    const visitsAll = !request.aggregations.isEmpty || request.countMax === Number.POSITIVE_INFINITY;
+    const read: TopicRead<Findings> = {
+      ...target,
+      ranges,
+      program: workerFile('web/search/collect/search'),
+      task: { ...target.task, ...statistics, earlier: this.#earlier() },
+      order: request.sort.time ?? 'newest',
+      starts: starts.offsets,
+      // Each thread can have the same buckets, which must not exceed a limit that one thread would keep.
+      mayShare: visitsAll ? (results) => 2 * aggregationBytesOf(results) <= aggregationBytesMax : undefined,
+      // The next page would begin behind the missing hits. When the time is up, no scan can find them.
+      isUsable: ({ lacksHits }) => lacksHits !== true || (signal.aborted && (this.#ranges ?? this.pit) === undefined),
+    };
+    for await (const state of readTopic(this.#services, this.#pool, read, signal)) {
+      if (state.unreadable !== undefined) this.#noteUnreadable(topic, state.unreadable);
+      const unresolved = [state, ...state.results].find((each) => each.unresolved !== undefined)?.unresolved;
+      this.#keep(topic, { ...state, unresolved });
+      this.#isCut ||= state.isCut || state.results.some(({ isCut }) => isCut);
+      if (state.isScanning) await this.#shorten(topic, starts);
     }
-    if (state.scanned.some(({ isCut }) => isCut)) this.#isCut = true;
+  }
+
+  /** Lets a topic skip what cannot outrank the hits of those before it. */
+  #earlier(): NonNullable<SearchTask['earlier']> {
+    const { from, size, sort } = this.request;
+    // A search by offset widens its window until the topic itself has enough hits.
+    const hit = sort.keys[0]!.name === 'offset' ? undefined : this.#finishedHits[from + size - 1];
+    const last = hit && {
+      topic: hit.topic,
+      partition: hit.partition,
+      offset: hit.offset,
+      sort: hit.sort,
+      score: hit.score,
+    };
+    return { total: totalOf(this.#finished), last };
+  }
+
+  /** Counts the words that the scores depend on. */
+  async #statistics(target: Target, signal: AbortSignal): Promise<Statistics> {
+    const { topic, partitions } = target;
+    const all = await readableRanges(this.#services.kafka, topic, partitions, this.#partitionCounts.get(topic)!);
+    const ranges = newestOffsets(rangesAt(this.pit, topic, all), SAMPLE_RECORDS);
+    const read = { ...target, ranges, program: workerFile('web/search/score/statistics') };
+    return mergeStatistics(await readWhole<Statistics>(this.#services, this.#pool, read, signal));
   }
 
   async #readableRanges(
@@ -334,11 +350,9 @@ export class RunningSearch {
     stored: readonly StoredPartition[],
   ): Promise<readonly ScanRange[]> {
     const { prefilter } = request.clause;
-    const told = stored.flatMap(({ partition, readable }) =>
-      readable === undefined ? [] : { partition, ...readable },
-    );
+    const told = toldRanges(stored, this.#partitionCounts.get(topic)!);
     // Only ListOffsets can skip the records before a time, which saves a scan of what the store lacks.
-    if (told.length === this.#partitionCounts.get(topic) && !Number.isFinite(boundsOf(prefilter, 'timestamp').min))
+    if (told !== undefined && !Number.isFinite(boundsOf(prefilter, 'timestamp').min))
       return mayMatchIn(prefilter, topic)
         ? rangesWithin(prefilter, told).sort((a, b) => a.partition - b.partition)
         : [];
@@ -373,11 +387,10 @@ export class RunningSearch {
 
   /** The aggregations of all threads and topics stay in this thread's heap until the end, so they share one limit. */
   #keep(topic: string, state: TopicState): void {
-    this.#aggregationBytes += aggregationBytesOf(state) - aggregationBytesOf(this.#states.get(topic));
+    this.#aggregationBytes +=
+      aggregationBytesOf(state.results) - aggregationBytesOf(this.#states.get(topic)?.results ?? []);
     this.#states.set(topic, state);
-    for (const { partition, offset, reason } of [...state.indexed, ...state.scanned].flatMap(
-      ({ undecoded = [] }) => undecoded,
-    )) {
+    for (const { partition, offset, reason } of state.results.flatMap(({ undecoded = [] }) => undecoded)) {
       const message = `the value at offset ${offset} of partition ${partition} cannot be decoded: ${reason}`;
       this.#fail({ topic, partition, offset, error: new Error(message) });
     }
@@ -391,19 +404,10 @@ export class RunningSearch {
     this.#fail({ topic, partition, error: new Error(message) });
   }
 
-  async #withStatistics(query: IndexQuery, { wanted }: SearchRequest, signal: AbortSignal): Promise<IndexQuery> {
-    if (wanted.isEmpty) return query;
-    const [{ kafka }, { task }] = [this.#services, query];
-    const ranges = rangesAt(this.pit, task.topic, await resolveRange(kafka, task.topic, READABLE_ONLY));
-    const statistics = await topicStatistics(ranges, this.#scanner, this.#index, query, signal);
-    return { ...query, task: { ...task, statistics } };
-  }
-
   /** Whether the requested count is reached, so that only better hits can change the response. */
   #hasCounted(): boolean {
     const { countMax, from, size } = this.request;
-    const states = [...this.#states.values()];
-    const total = states.reduce((sum, { indexed, scanned }) => sum + totalOf(indexed) + totalOf(scanned), 0);
+    const total = totalOf(this.#results());
     return needsOnlyBest(this.request) && total >= Math.max(countMax, from + size);
   }
 
@@ -452,7 +456,6 @@ function totalOf(all: readonly Findings[]): number {
   return all.reduce((sum, { total }) => sum + total, 0);
 }
 
-function aggregationBytesOf(state: TopicState | undefined): number {
-  const all = state === undefined ? [] : [...state.indexed, ...state.scanned];
+function aggregationBytesOf(all: readonly Findings[]): number {
   return all.reduce((sum, { aggregationBytes }) => sum + aggregationBytes, 0);
 }

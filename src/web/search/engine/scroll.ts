@@ -3,7 +3,7 @@ import { Decimal, toJson } from '../../../decoding/index.ts';
 import type { WebServices } from '../../api/index.ts';
 import { resolveRange } from '../../scan/index.ts';
 import { warningsOf } from '../advice/query-warnings.ts';
-import { type FoundHit, textLength } from '../collect/collector.ts';
+import { type FoundHit, textLength } from '../collect/tally.ts';
 import { idOf } from '../document/document.ts';
 import { assertReadable } from '../query/compile.ts';
 import { isObject, type JsonObject, listOf } from '../request/json-object.ts';
@@ -162,7 +162,7 @@ export class Scroll {
     const plain = ({ partition, from, to, held }: TopicRange) => ({ partition, from, to, held });
     const running = new RunningSearch({
       services: this.#services,
-      index: usesIndex ? this.#engine.index : undefined,
+      pool: usesIndex ? this.#engine.pool : undefined,
       topics: new Map(ranges.map(({ topic, topicId }) => [topic, topicId])),
       // Any failure fails the page, so the partitions need not be counted.
       partitionCounts: new Map(ranges.map(({ topic }) => [topic, 1])),

@@ -92,12 +92,10 @@ export function prefixClause(
   const words = isPlain
     ? wordsPrefilter(field.name, [start], true)
     : patternPrefilter(field.name, termsOf(wildcardLanguage([...start, ANY], false)));
+  const isWellFormed = start.isWellFormed();
+  const isWord = (word: string): boolean => isWellFormed && word.startsWith(start);
   const wholes = startPrefilter(field, prefix, analyzer);
-  return patternClause(
-    field,
-    { isWhole, isWord: (word) => word.startsWith(start), withValues, words, wholes },
-    analyzer,
-  );
+  return patternClause(field, { isWhole, isWord, withValues, words, wholes }, analyzer);
 }
 
 function valuesPrefilter({ name }: Field): Prefilter {

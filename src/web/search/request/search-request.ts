@@ -15,7 +15,7 @@ import { type Highlighter, parseHighlight } from './highlight.ts';
 import { Options } from './json-object.ts';
 import { SearchError } from './search-error.ts';
 import { parseSort, type Sort, type SortValue } from './sort.ts';
-import { parseSource, type SourceFilter } from './source-filter.ts';
+import { parseSource, type Source } from './source-filter.ts';
 import { parseBody, type SearchTask } from './task.ts';
 
 /** Elasticsearch's limit (index.max_result_window). Further hits come with search_after. */
@@ -27,7 +27,7 @@ const TIMEOUT_MS = 25_000;
 const TIMEOUT_MS_MAX = 3_600_000;
 
 /** A request for a search, compiled. Each thread compiles it for itself, with the same `nowMs`. */
-export interface SearchRequest {
+export interface SearchRequest extends Source {
   readonly clause: Clause;
   /** The standard analyzer until the request is compiled for a topic. */
   readonly analyzer: Analyzer;
@@ -68,7 +68,6 @@ export interface SearchRequest {
   readonly collectsPlaces: boolean;
   readonly minScore: number;
   readonly hasScores: boolean;
-  readonly source: SourceFilter;
   readonly fields: FieldReader | undefined;
   readonly highlight: Highlighter | undefined;
   readonly aggregations: Aggregations;
@@ -157,7 +156,7 @@ export function compileRequest(
     collectsPlaces: task.collectsPlaces === true,
     minScore,
     hasScores,
-    source,
+    ...source,
     fields,
     highlight,
     aggregations,

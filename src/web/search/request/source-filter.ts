@@ -16,11 +16,20 @@ const SOURCE_FORMS = ['document', 'record'] as const;
 /** Returns the `_source` of a hit; undefined if none is wanted. */
 export type SourceFilter = (document: Document) => object | undefined;
 
+/** A name without a pattern that can only mean a field of the value. */
+const VALUE_FIELD = /^(?!_?(?:topic|partition|offset|timestamp|key|value|headers)(?:\.|$))[^*]+$/;
+
+export interface Source {
+  readonly source: SourceFilter;
+  /** The fields of the value that `source` keeps; undefined if it may keep anything else. */
+  readonly sourceNames: readonly string[] | undefined;
+}
+
 /**
  * Names with `*`, such as `value.customer.*`. Fields of the value can be named without `value.` in front. No field is
  * stored apart from the source, so `stored_fields` only turns off a source that is not asked for, as in Elasticsearch.
  */
-export function parseSource(options: Options): SourceFilter {
+export function parseSource(options: Options): Source {
   const [given, storedFields] = [options.any('_source'), options.any('stored_fields')];
   const form = options.choice('source_form', SOURCE_FORMS);
   const isSent = ({ headers, value }: Document): boolean =>
@@ -29,9 +38,9 @@ export function parseSource(options: Options): SourceFilter {
   if (stored.includes('_none_'))
     throw new SearchError('[stored_fields] does not support [_none_]: set [_source] to false');
   const setting = given ?? (storedFields === undefined || storedFields === null || stored.includes('_source'));
-  if (setting === false || setting === 'false') return () => undefined;
+  if (setting === false || setting === 'false') return { source: () => undefined, sourceNames: [] };
   if (setting === true || setting === 'true')
-    return (document) => (isSent(document) ? asSent(document) : sourceOf(document));
+    return { source: (document) => (isSent(document) ? asSent(document) : sourceOf(document)), sourceNames: undefined };
   const { includes, include, excludes, exclude, ...rest } = isObject(setting) ? setting : { includes: setting };
   const [unknown] = Object.keys(rest);
   if (unknown !== undefined) throw new SearchError(`[_source] does not support [${unknown}]`);
@@ -39,8 +48,10 @@ export function parseSource(options: Options): SourceFilter {
   const unwanted = namesIn(excludes ?? exclude);
   const whole = names.includes(EVENT_TIME.name) ? withEventTime : sourceOf;
   const [keeps, keepsSent] = [keeper(names, unwanted, patternOf), keeper(names, unwanted, sentPatternOf)];
-  return (document) =>
+  const source: SourceFilter = (document) =>
     (isSent(document) ? filtered(document.value, '', keepsSent) : filtered(whole(document), '', keeps)) ?? {};
+  const short = names.map((name) => name.replace(/^value\./, ''));
+  return { source, sourceNames: short.length > 0 && short.every((name) => VALUE_FIELD.test(name)) ? short : undefined };
 }
 
 /** Line ends can only be spaces in JSON, and would split a line of a streamed answer. */

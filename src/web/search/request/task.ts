@@ -4,6 +4,7 @@ import type { Marks } from '../../store/index.ts';
 import type { FieldTypes } from '../document/field-types.ts';
 import type { Statistics } from '../score/statistics.ts';
 import { SearchError } from './search-error.ts';
+import type { Ranked } from './sort.ts';
 
 /** A search as it is sent to threads, each of which compiles it for itself. */
 export interface SearchTask {
@@ -15,6 +16,8 @@ export interface SearchTask {
   readonly statistics?: Statistics;
   /** The only records that count, for a request with `current` and for a topic with document ids. */
   readonly marks?: Marks | undefined;
+  /** What other topics have found: their matches, and the last of their best hits if there are enough. */
+  readonly earlier?: { readonly total: number; readonly last: (Ranked & { readonly score: number }) | undefined };
   /** The findings have the offsets of all matches. */
   readonly collectsPlaces?: boolean | undefined;
   readonly formerNames?: FormerNames;

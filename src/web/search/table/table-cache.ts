@@ -1,13 +1,16 @@
 import { LRUCache } from 'lru-cache';
+import type { PartReader } from '../../read/index.ts';
+import type { ScanRange } from '../../scan/index.ts';
 import { describePart, type UsablePart } from '../../store/index.ts';
 import { FieldTexts, type TextCache } from './field-texts.ts';
 import { Table } from './table.ts';
 
 /** A table that no search has used for this long is forgotten, since its part may be deleted. */
 const KEPT_MS = 600_000;
+const TIDY_MS = 30_000;
 
 /** The tables of one thread, with the columns and terms that searches have read. */
-export class TableCache implements TextCache {
+class TableCache implements TextCache {
   readonly #tables: LRUCache<string, { readonly table: Table }>;
   /** By topic and field. */
   readonly #texts: LRUCache<string, { readonly texts: FieldTexts }>;
@@ -17,10 +20,15 @@ export class TableCache implements TextCache {
     this.#tables = new LRUCache({ maxSize: bytesMax, ttl: KEPT_MS });
     // The strings of deleted parts stay in an entry, so its use does not prolong it.
     this.#texts = new LRUCache({ maxSize: Math.ceil(bytesMax / 4), ttl: KEPT_MS, noUpdateTTL: true });
+    setInterval(() => this.#forgetUnused(), TIDY_MS).unref();
   }
 
-  /** `check` is called now and then, and may throw to end the work. */
-  use<Result>(topic: string, part: UsablePart, check: () => void, work: (table: Table) => Result): Result {
+  /** As `PartReader.read`, with the table of the part. */
+  read(reader: PartReader, part: UsablePart, use: (table: Table, range: ScanRange) => boolean): Promise<void> {
+    return reader.read(part, (range) => this.#use(reader, part, (table) => use(table, range)));
+  }
+
+  #use({ topic, check }: PartReader, part: UsablePart, work: (table: Table) => boolean): boolean {
     const { partition, path } = part;
     const table =
       this.#tables.get(path)?.table ?? new Table({ topic, partition, path, description: describePart(path) }, this);
@@ -45,10 +53,18 @@ export class TableCache implements TextCache {
     this.#texts.set(name, { texts }, { size: 1 + texts.table.bytes });
   }
 
-  forgetUnused(): void {
+  #forgetUnused(): void {
     this.#lastUsed?.forgetResults();
     this.#lastUsed = undefined;
     this.#texts.purgeStale();
     this.#tables.purgeStale();
   }
+}
+
+let ofThread: TableCache | undefined;
+
+/** The tables of this thread, which all of its collectors share. */
+export function threadTables(bytesMax: number): TableCache {
+  ofThread ??= new TableCache(bytesMax);
+  return ofThread;
 }

@@ -186,6 +186,12 @@ export class Table implements StoredLeaves, VectorOwner {
     return names;
   }
 
+  /** Those of key, value and headers; undefined if some of their values have no columns. */
+  contentVectors(): readonly Vector[] | undefined {
+    if (this.#gaps.some(({ name }) => !name.startsWith('_'))) return undefined;
+    return [...this.#vectors].flatMap(([name, vectors]) => (name.startsWith('_') ? [] : vectors));
+  }
+
   vectorsNamed(name: string): readonly Vector[] {
     return this.#vectors.get(name) ?? [];
   }

@@ -19,7 +19,7 @@ import {
   textsInSet,
   type Zones,
 } from '../../store/index.ts';
-import { DATE_MARK, type Leaf } from '../../values/index.ts';
+import type { Leaf } from '../../values/index.ts';
 import { type Prefilter, UNKNOWN, type WordsPrefilter } from '../query/prefilter.ts';
 import { type Interval, intervalsOf, isAlways } from './narrowing.ts';
 import { NumberColumn } from './number-column.ts';
@@ -70,10 +70,10 @@ export interface VectorOwner {
 /** The values of one kind that a field has in a table. Its column and its terms are read when they are first needed. */
 export class Vector {
   readonly kind: Kind;
+  readonly path: Path;
   /** The same values as milliseconds, if they are strings that are all dates. */
   readonly times: Vector | undefined;
   readonly #owner: VectorOwner;
-  readonly #path: Path;
   readonly #chunk: Chunk;
   #column: Column | undefined;
   readonly #nanos: Vector | undefined;
@@ -90,13 +90,13 @@ export class Vector {
     this.times = times;
     this.#nanos = nanos;
     this.#owner = owner;
-    this.#path = path;
+    this.path = path;
     this.#chunk = chunk;
   }
 
   get column(): Column {
     if (this.#column === undefined) {
-      this.#column = this.#owner.file().column(this.#path, this.#chunk);
+      this.#column = this.#owner.file().column(this.path, this.#chunk);
       const isTexts = this.#chunk.type === 'BYTE_ARRAY';
       this.#owner.reserve(this.#chunk.uncompressedLength + (isTexts ? 4 * this.distinctCount : 0) + this.#startsBytes);
     }
@@ -108,7 +108,7 @@ export class Vector {
     const section = this.#chunk.placement;
     if (section === undefined || (this.#placement === undefined && this.#column !== undefined)) return this.column;
     if (this.#placement === undefined) {
-      this.#placement = this.#owner.file().placement(this.#path, this.#chunk);
+      this.#placement = this.#owner.file().placement(this.path, this.#chunk);
       this.#owner.reserve(section.uncompressedLength + this.#startsBytes);
     }
     return this.#placement;
@@ -117,6 +117,11 @@ export class Vector {
   /** The memory of the rows of values and the values of rows, which are made on demand. */
   get #startsBytes(): number {
     return this.#isOneForEachRow ? 0 : 4 * (this.count + this.#owner.rowCount);
+  }
+
+  /** The size of its column, until that is read. */
+  get unreadBytes(): number {
+    return this.#column === undefined ? this.#chunk.uncompressedLength : 0;
   }
 
   /** See `Placement.codes`. */
@@ -178,11 +183,11 @@ export class Vector {
 
   /** Whether it has strings, and at most one in a row. */
   get hasPlainTexts(): boolean {
-    return this.kind === 'string' && !this.#path.includes(null);
+    return this.kind === 'string' && !this.path.includes(null);
   }
 
   get hasDates(): boolean {
-    return this.times !== undefined || this.terms?.postingsOf(DATE_MARK) !== undefined;
+    return this.times !== undefined || this.#chunk.terms?.hasDates === true;
   }
 
   /** The smallest and the largest number, if they are known. */
@@ -233,7 +238,7 @@ export class Vector {
   }
 
   get #isOneForEachRow(): boolean {
-    return this.count === this.#owner.rowCount && !this.#path.includes(null);
+    return this.count === this.#owner.rowCount && !this.path.includes(null);
   }
 
   /** The value at a position that `valuesIn` gives. */
@@ -249,9 +254,10 @@ export class Vector {
     return this.#known[code];
   }
 
-  addLeaves(row: number, leaves: Leaf[]): void {
+  addLeaves(row: number, leaves: Leaf[]): Leaf[] {
     if (this.#isOneForEachRow) leaves.push(this.leaf(row));
     else for (let { starts } = this.#places, at = starts[row]!; at < starts[row + 1]!; at++) leaves.push(this.leaf(at));
+    return leaves;
   }
 
   #leafOf(position: number): Leaf {
@@ -383,7 +389,7 @@ export class Vector {
 
   /** Sorting the rows by their codes costs about three passes over the column, so it waits until these were made. */
   #isSortedByCode(rows: Rows): boolean {
-    if (this.#path.includes(null) || this.distinctCount > SMALL_DICTIONARY) return false;
+    if (this.path.includes(null) || this.distinctCount > SMALL_DICTIONARY) return false;
     this.#passes += rows.length / this.#owner.rowCount;
     return this.#passes > 2 && this.rowsByText.ends !== undefined;
   }

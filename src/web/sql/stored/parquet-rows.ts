@@ -1,3 +1,4 @@
+import { offsetCount } from '../../scan/index.ts';
 import type { Description, UsablePart } from '../../store/index.ts';
 import { type Chunk, columnName, eachShape, type Kind, type Path, type Shape, shapeAt } from '../../store/index.ts';
 import { identifier, literal } from '../engine/typed-values.ts';
@@ -44,7 +45,7 @@ export function parquetRows(
   const columns = new Set(
     parts.flatMap(({ description }) => [...eachShape(description.shape)].map(([path]) => String(path))),
   );
-  const offsets = parts.reduce((sum, { from, to }) => sum + to - from, 0);
+  const offsets = offsetCount(parts);
   if (parts.length * columns.size * COLUMN_RECORDS > Math.max(SMALL_RECORDS, offsets)) return undefined;
   return read([...links], [...outermost.keys()], true);
 }

@@ -3,6 +3,7 @@ import { basename, dirname, join } from 'node:path';
 import { LRUCache } from 'lru-cache';
 import { isMissingPath } from '../../../base/index.ts';
 import type { ScanRange } from '../../scan/index.ts';
+import { offsetCount } from '../../scan/index.ts';
 import {
   commonShape,
   DamagedStoreError,
@@ -53,7 +54,7 @@ export class StoredTopic {
       false,
     );
     this.rest = restOf(ranges, covered);
-    this.offsetCount = covered.reduce((sum, { from, to }) => sum + to - from, 0);
+    this.offsetCount = offsetCount(covered);
   }
 
   /**

@@ -37,7 +37,7 @@ export interface Chunk extends Section, Digits {
   readonly min?: number;
   readonly max?: number;
   /** The index of its terms, whose blocks follow it. Strings that searches can ask for have one, unless all are dates. */
-  readonly terms?: Section & { readonly blocks: number; readonly filterCells: number };
+  readonly terms?: Section & { readonly blocks: number; readonly filterCells: number; readonly hasDates?: true };
   /** With `terms`: the number of words of each text, or that of all. */
   readonly lengths?: Section | number;
   /**

@@ -152,8 +152,8 @@ class Layout {
     this.pieces.push(...pieces);
     for (const { length } of pieces) this.#bytes += length;
     if (!hasTerms) return chunk;
-    const { index, blocks, blockCount, filterCells, lengths } = encodeTerms(values as Texts, this.#analyzer);
-    const terms = { ...this.#section(index), blocks: blockCount, filterCells };
+    const { index, blocks, blockCount, filterCells, lengths, hasDates } = encodeTerms(values as Texts, this.#analyzer);
+    const terms = { ...this.#section(index), blocks: blockCount, filterCells, ...(hasDates && { hasDates }) };
     this.pieces.push(blocks);
     this.#bytes += blocks.length;
     const [first = 0] = lengths;

@@ -31,6 +31,8 @@ export interface EncodedTerms {
   readonly blockCount: number;
   readonly filterCells: number;
   readonly lengths: Uint8Array | Int32Array;
+  /** Some text is a date. */
+  readonly hasDates: boolean;
 }
 
 /** The terms of all texts. */
@@ -41,6 +43,7 @@ interface Tokenized {
   /** Where each text ends in `stream`. */
   readonly ends: Int32Array;
   readonly lengths: Int32Array;
+  readonly hasDates: boolean;
 }
 
 /** The occurrences of one term after the other, each in the order of texts and positions. */
@@ -57,8 +60,12 @@ export function encodeTerms(texts: Texts, analyzer: Analyzer): EncodedTerms {
   const writer = new BlockWriter(all.terms, byTerm(all), texts.length);
   const order = sortedTexts(all.terms);
   for (let at = 0; at < order.length; at++) writer.add(order[at]!);
-  const { lengths } = all;
-  return { ...writer.finish(), lengths: lengths.some((each) => each > 255) ? lengths : new Uint8Array(lengths) };
+  const { lengths, hasDates } = all;
+  return {
+    ...writer.finish(),
+    hasDates,
+    lengths: lengths.some((each) => each > 255) ? lengths : new Uint8Array(lengths),
+  };
 }
 
 function tokenized(texts: Texts, analyzer: Analyzer): Tokenized {
@@ -88,7 +95,7 @@ function tokenized(texts: Texts, analyzer: Analyzer): Tokenized {
     ends[text] = end;
     lengths[text] = length;
   }
-  return { terms, stream: stream.subarray(0, end), ends, lengths };
+  return { terms, stream: stream.subarray(0, end), ends, lengths, hasDates: tokenizer.hasDates };
 }
 
 function isUncounted(terms: Texts, at: number): boolean {
@@ -173,7 +180,7 @@ class BlockWriter {
     if ((flags & HAS_OVERFLOW) !== 0) this.#addSized(this.#addOverflow, from, to);
   }
 
-  finish(): Omit<EncodedTerms, 'lengths'> {
+  finish(): Omit<EncodedTerms, 'lengths' | 'hasDates'> {
     this.#endBlock();
     const blockCount = this.#firstTerms.length;
     const filter = blockCount > 1 ? filterOf(this.#terms) : new Int32Array(0);

@@ -43,6 +43,8 @@ export class Tokenizer {
   readonly tokens = new TextTable();
   /** The numbers of the tokens of the last text. */
   found = new Int32Array(64);
+  /** Some text so far was a date. */
+  hasDates = false;
   #count = 0;
   #isIrregular = false;
   readonly #analyzer: Analyzer;
@@ -68,7 +70,9 @@ export class Tokenizer {
       this.#isIrregular = true;
     }
     if (this.#isIrregular) this.#add(this.tokens.numberOfString(IRREGULAR_MARK));
-    if (date !== undefined && dateOf(date) !== undefined) this.#add(this.tokens.numberOfString(DATE_MARK));
+    if (date === undefined || dateOf(date) === undefined) return this.#count;
+    this.hasDates = true;
+    this.#add(this.tokens.numberOfString(DATE_MARK));
     return this.#count;
   }
 

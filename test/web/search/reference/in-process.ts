@@ -1,11 +1,9 @@
-import { parseJson, toJson } from '../../../../src/decoding/index.ts';
+import { Decoder, parseJson, toJson } from '../../../../src/decoding/index.ts';
 import { buildBatch, readRecords } from '../../../../src/protocol/index.ts';
-import { Collector, type Findings, mergeFindings } from '../../../../src/web/search/collect/collector.ts';
+import makeCollector from '../../../../src/web/search/collect/search.worker.ts';
+import { type Findings, mergeFindings, Tally } from '../../../../src/web/search/collect/tally.ts';
 import { answerOf } from '../../../../src/web/search/engine/answer.ts';
 import type { RunningSearch } from '../../../../src/web/search/engine/running-search.ts';
-import { searchIndexes } from '../../../../src/web/search/index/index-search.ts';
-import { countInIndexes } from '../../../../src/web/search/index/index-statistics.ts';
-import makeMatcher from '../../../../src/web/search/matcher.worker.ts';
 import { NO_MATCH } from '../../../../src/web/search/query/clause.ts';
 import { compileRequest } from '../../../../src/web/search/request/search-request.ts';
 import type { Statistics } from '../../../../src/web/search/score/statistics.ts';
@@ -39,7 +37,7 @@ export async function searcherOf(
     const statistics: Statistics = new Map();
     if (!request.wanted.isEmpty) for (const document of documents) request.wanted.count(statistics, document);
     for (const each of request.aggregations.allValues) {
-      const all = new Collector(compileRequest({ size: 0, aggs: { all: { terms: each.terms } } }, 0));
+      const all = new Tally(compileRequest({ size: 0, aggs: { all: { terms: each.terms } } }, 0));
       for (const document of documents) all.add(document);
       [each.found] = all.findings().aggregations;
     }
@@ -58,12 +56,11 @@ export async function searcherOf(
       const merged = { ...search, findings: () => mergeFindings(request, [findings]) };
       return parseJson(answerOf(merged as unknown as RunningSearch, 0));
     };
-    const matcher = await makeMatcher(task, { schemas });
-    if (matcher.canSkip?.(batch) !== true) for (const record of records) matcher.match(record, 0);
-    const stored = await countInIndexes(log.lookUp, task, log.tools);
-    const found = await searchIndexes(log.lookUp, { ...task, statistics: stored.statistics }, log.tools);
+    const scan = await makeCollector(task, { decoder: new Decoder(schemas), cacheBytes: 0 });
+    if (scan.canSkip?.(batch) !== true) for (const record of records) scan.addRecord!(record, 0);
+    const found = await log.search({}, { ...task, statistics: await log.statistics({}, task) });
     if (found.rest.length > 0) throw new Error('the index has left records to the scan');
-    return [answer(matcher.summary!() as Findings, true), answer(found.findings, found.isComplete)];
+    return [answer(scan.result(), true), answer(found.findings, found.isComplete)];
   };
   const count = (body: Json): number => {
     const { clause } = compileRequest(body, 0, { analyzer });

@@ -1,12 +1,14 @@
+import assert from 'node:assert/strict';
 import type { Fetched, ReadNetwork, ReadPosition } from '../../../../src/client/index.ts';
 import { Decoder } from '../../../../src/decoding/index.ts';
 import { buildBatch, type RecordInput, readRecords } from '../../../../src/protocol/index.ts';
-import { type Document, type Place, toDocument } from '../../../../src/web/search/document/document.ts';
-import { searchIndexes } from '../../../../src/web/search/index/index-search.ts';
-import { countInIndexes } from '../../../../src/web/search/index/index-statistics.ts';
+import type { LogReader, MakeCollector, Read } from '../../../../src/web/read/index.ts';
+import { runCollector } from '../../../../src/web/read/run-collector.ts';
+import searchCollector from '../../../../src/web/search/collect/search.worker.ts';
+import { type Document, toDocument } from '../../../../src/web/search/document/document.ts';
 import type { SearchTask } from '../../../../src/web/search/request/task.ts';
-import { TableCache } from '../../../../src/web/search/table/table-cache.ts';
 import type { LeaderTools } from '../../../../src/web/store/follower/leader-parts.ts';
+import statisticsCollector from '../../../../src/web/search/score/statistics.worker.ts';
 import { PartitionIndex } from '../../../../src/web/store/follower/partition-index.ts';
 import type { StoredPartition } from '../../../../src/web/store/index.ts';
 
@@ -26,9 +28,10 @@ export class MemoryLog {
   facts: Partial<StoredPartition> = {};
   /** Parts that the indexer or a search has found damaged. */
   readonly damaged: string[] = [];
+  /** Records that searches have read from the log. */
+  fetchedCount = 0;
   readonly #folder: string;
   readonly #topic: string;
-  readonly #tables = new TableCache(2 ** 26);
 
   constructor(folder: string, topic = 'orders') {
     this.#folder = folder;
@@ -77,47 +80,55 @@ export class MemoryLog {
   }
 
   document(offset: number): Document | undefined {
-    const batch = this.#batchAt(offset);
-    const [record] = batch === undefined ? [] : readRecords(batch, 0, { uncompressedBytesMax: batch.length });
+    const record = this.#recordAt(offset);
     return record && (toDocument(record, this.#topic, 0, new Decoder(NO_SCHEMAS)) as Document);
   }
 
-  get tools() {
-    const read = async (places: readonly Place[], visit: (document: Document) => void): Promise<void> => {
-      for (const document of places.map(({ offset }) => this.document(offset))) if (document) visit(document);
-    };
-    return {
-      records: { read },
-      tables: this.#tables,
-      fingerprintOf: async () => '',
-      onInvalid: ({ path }: { path: string }) => void this.damaged.push(path),
-    };
-  }
-
-  get lookUp() {
+  /** Runs a collector over the parts. The rest is left to the caller. */
+  collect<Task, Result>(make: MakeCollector<Task, Result>, task: Task, more: Partial<Read> = {}) {
     const { partition } = this;
-    const ranges = [{ partition: 0, from: partition.from, to: partition.to }];
-    return {
+    const read = {
       topic: this.#topic,
       analyzer: partition.analyzer,
       partitions: [partition],
-      ranges,
+      ranges: [{ partition: 0, from: partition.from, to: partition.to }],
       stop: new Int32Array(new SharedArrayBuffer(4)),
+      ...more,
     };
+    const fetch: LogReader['fetch'] = async (places, visit) => {
+      this.fetchedCount += places.length;
+      for (const record of places.map(({ offset }) => this.#recordAt(offset))) if (record) await visit(record, 0);
+    };
+    return runCollector(make, task, read as Read, {
+      decoder: new Decoder(NO_SCHEMAS),
+      cacheBytes: 2 ** 26,
+      shortOffsets: -1,
+      onInvalid: ({ path }) => void this.damaged.push(path),
+      log: { fetch, report: assert.fail } as unknown as LogReader,
+    });
   }
 
-  search(body: object, more: Partial<SearchTask> = {}) {
+  async search(body: object, more: Partial<SearchTask> = {}, read: Partial<Read> = {}) {
     const { analyzer = this.partition.analyzer } = more;
-    return searchIndexes(
-      { ...this.lookUp, analyzer },
-      { topic: this.#topic, body: JSON.stringify(body), nowMs: 0, analyzer, ...more },
-      this.tools,
-    );
+    const task = { topic: this.#topic, body: JSON.stringify(body), nowMs: 0, analyzer, ...more };
+    const { result, rest, indexedRecords } = await this.collect(searchCollector, task, { analyzer, ...read });
+    return { findings: result, rest, records: indexedRecords, isComplete: result.isCut !== true };
   }
 
-  async statistics(body: object) {
-    const task = { topic: this.#topic, body: JSON.stringify(body), nowMs: 0, analyzer: this.partition.analyzer };
-    return (await countInIndexes(this.lookUp, task, this.tools)).statistics;
+  async statistics(body: object, more: Partial<SearchTask> = {}) {
+    const task = {
+      topic: this.#topic,
+      body: JSON.stringify(body),
+      nowMs: 0,
+      analyzer: this.partition.analyzer,
+      ...more,
+    };
+    return (await this.collect(statisticsCollector, task)).result;
+  }
+
+  #recordAt(offset: number) {
+    const batch = this.#batchAt(offset);
+    return batch && [...readRecords(batch, 0, { uncompressedBytesMax: batch.length })][0];
   }
 
   #batchAt(offset: number): Buffer | undefined {

@@ -1,9 +1,12 @@
-// Finds the newest records of one key. Runs in the look-up thread.
+// Finds the newest records of one key. A collector of src/web/read/.
+
 import { Limiter } from '../../base/index.ts';
 import { batchRecords, eachRecord, isRetriable, KafkaError } from '../../client/index.ts';
+import type { Decoder } from '../../decoding/index.ts';
 import { iterateBatches, type KafkaRecord } from '../../protocol/index.ts';
+import type { LogReader, MakeCollector, PartReader } from '../read/index.ts';
 import { type Gap, type Held, isInSpans, readBatches, type ScanHit, type ScanRange } from '../scan/index.ts';
-import { fromLog, fromStore, type KeyLookUp, type KeyTools, or, wordsPrefilter } from '../search/index.ts';
+import { or, threadTables, wordsPrefilter } from '../search/index.ts';
 import { type AskedKey, type KeyMatcher, keyMatcher } from './key-matcher.ts';
 
 /** A result ends with the record that exceeds this size. */
@@ -15,6 +18,7 @@ const FIRST_WINDOW = 5_000;
 const PARTITIONS_AT_ONCE = 8;
 
 export interface KeyTask {
+  readonly topic: string;
   readonly key: AskedKey;
   /** Maximum number of records from each partition. */
   readonly countMax: number;
@@ -33,10 +37,35 @@ export interface KeyRecords {
 /** `rankMs`: the earliest timestamp of the record and of those after it in its partition. */
 type Ranked = ScanHit & { readonly rankMs: number };
 
-export async function keyRecords(lookUp: KeyLookUp & KeyTask, tools: KeyTools): Promise<KeyRecords> {
-  const { decoder } = tools;
-  const { topic, countMax, source } = lookUp;
-  const matcher = await keyMatcher(lookUp.key, decoder);
+const makeCollector: MakeCollector<KeyTask, KeyRecords> = async ({ topic, key, countMax }, context) => {
+  const decoder = context.decoder.forTopic(topic);
+  const matcher = await keyMatcher(key, decoder);
+  let candidates: readonly ScanRange[] = [];
+  let found: KeyRecords;
+  return {
+    async addParts(reader) {
+      candidates = await candidatesIn(reader, matcher, countMax + SPARE_CANDIDATES, context.cacheBytes);
+    },
+    async finish(log, rest) {
+      found = await keyRecords(log, [...candidates, ...rest], { matcher, decoder, countMax });
+    },
+    result: () => found,
+  };
+};
+
+export default makeCollector;
+
+/** Reads the ranges in which the key can be, backwards. */
+async function keyRecords(
+  log: LogReader,
+  ranges: readonly ScanRange[],
+  {
+    matcher,
+    decoder,
+    countMax,
+  }: { readonly matcher: KeyMatcher; readonly decoder: Decoder; readonly countMax: number },
+): Promise<KeyRecords> {
+  const { topic, source } = log.read;
   const matches = async function* (records: Iterable<KafkaRecord>): AsyncGenerator<KafkaRecord, void> {
     for (const record of records) {
       if (record.key === null) continue;
@@ -53,7 +82,7 @@ export async function keyRecords(lookUp: KeyLookUp & KeyTask, tools: KeyTools): 
     let own: ScanHit[] = [];
     for (const window of windows(ranges)) {
       let older: ScanHit[] = [];
-      for await (const records of fromLog(lookUp, window, tools))
+      for await (const records of log.records(window))
         for await (const record of matches(records)) older = cut([hitOf(window.partition, record), ...older], countMax);
       scannedRecords += window.to - window.from;
       own = cut([...own, ...older], countMax);
@@ -63,7 +92,7 @@ export async function keyRecords(lookUp: KeyLookUp & KeyTask, tools: KeyTools): 
   };
   const searchHeld = async (partition: number, { from, to, open }: Held): Promise<void> => {
     for await (const batches of readBatches(source, { topic, partition, readUncommitted: true }, from, to)) {
-      if (Atomics.load(lookUp.stop, 0) !== 0) return;
+      if (log.isStopped) return;
       for (const at of iterateBatches(batches))
         for await (const { offset } of matches(eachRecord(batchRecords(batches, at, from, to))))
           if (isInSpans(open, offset)) held.set(partition, offset);
@@ -76,7 +105,7 @@ export async function keyRecords(lookUp: KeyLookUp & KeyTask, tools: KeyTools): 
       gaps.push({ partition, reason: `the leader answers ${error.message}` });
     });
 
-  const possible = Map.groupBy(await possibleRanges(lookUp, matcher, tools), ({ partition }) => partition);
+  const possible = Map.groupBy(ranges, ({ partition }) => partition);
   await Promise.all([
     ...[...possible].map(([partition, ranges]) => inPartition(partition, () => search(ranges))),
     ...[...(source.held ?? [])].map(([partition, own]) => inPartition(partition, () => searchHeld(partition, own))),
@@ -85,28 +114,29 @@ export async function keyRecords(lookUp: KeyLookUp & KeyTask, tools: KeyTools): 
   return { hits, held: [...held].map(([partition, offset]) => ({ partition, offset })), gaps, scannedRecords };
 }
 
-/** The offsets that the words of the store name, and those that it says nothing about. */
-function possibleRanges(lookUp: KeyLookUp & KeyTask, { words }: KeyMatcher, tools: KeyTools): Promise<ScanRange[]> {
-  const countMax = lookUp.countMax + SPARE_CANDIDATES;
-  return fromStore(lookUp, tools, async (reader) => {
-    const candidates: ScanRange[] = [];
-    const prefilter = or(words.map((word) => wordsPrefilter('_key_word', [word])));
-    for (const [partition, parts] of Map.groupBy(reader.parts, (part) => part.partition)) {
-      let left = countMax;
-      for (const part of parts.toReversed()) {
-        if (left === 0) break;
-        await reader.read(part, (table, { from, to }) => {
-          const rows = table.withKeyWords(prefilter, table.rowsIn(from, to)).subarray(-left);
-          left -= rows.length;
-          for (const row of rows)
-            candidates.push({ partition, from: table.offsetOf(row), to: table.offsetOf(row) + 1 });
-          reader.covered.push({ partition, from: left === 0 ? table.offsetOf(rows[0]!) : from, to });
-          return false;
-        });
-      }
+/** The newest offsets of each partition that have a term of the key. */
+async function candidatesIn(
+  reader: PartReader,
+  { words }: KeyMatcher,
+  countMax: number,
+  cacheBytes: number,
+): Promise<ScanRange[]> {
+  const candidates: ScanRange[] = [];
+  const prefilter = or(words.map((word) => wordsPrefilter('_key_word', [word])));
+  for (const [partition, parts] of Map.groupBy(reader.parts, (part) => part.partition)) {
+    let left = countMax;
+    for (const part of parts.toReversed()) {
+      if (left === 0) break;
+      await threadTables(cacheBytes).read(reader, part, (table, { from, to }) => {
+        const rows = table.withKeyWords(prefilter, table.rowsIn(from, to)).subarray(-left);
+        left -= rows.length;
+        for (const row of rows) candidates.push({ partition, from: table.offsetOf(row), to: table.offsetOf(row) + 1 });
+        reader.covered.push({ partition, from: left === 0 ? table.offsetOf(rows[0]!) : from, to });
+        return false;
+      });
     }
-    return [...candidates, ...reader.rest];
-  });
+  }
+  return candidates;
 }
 
 /** Newest first. */

@@ -62,7 +62,7 @@ type Candidate = Ranked & { readonly score: number; readonly document: Document 
 const kept = (candidate: Candidate): Candidate => ({ ...candidate, document: keptDocument(candidate.document) });
 
 /** Counts, sorts and aggregates the documents that match. */
-export class Collector {
+export class Tally {
   readonly #request: SearchRequest;
   readonly #best: Best<Candidate>;
   readonly #rendered = new WeakMap<Document, FoundHit>();
@@ -76,10 +76,11 @@ export class Collector {
   #scoreMax = 0;
   #isCut = false;
 
-  constructor(request: SearchRequest) {
+  /** `last`: see `SearchTask.earlier`. */
+  constructor(request: SearchRequest, last?: Ranked & { readonly score: number }) {
     this.#request = request;
     this.#aggregations = request.aggregations.start();
-    this.#best = new Best(request);
+    this.#best = new Best<Candidate>(request, last as Candidate | undefined);
     this.#missesUndecoded = undecodedTest(request);
     this.#places = request.collectsPlaces ? new PlaceList() : undefined;
   }
@@ -282,20 +283,32 @@ export function textLength({ source, fields, highlight }: FoundHit): number {
   return (source?.length ?? 0) + (fields?.length ?? 0) + (highlight?.length ?? 0);
 }
 
-/** Merges the results of several threads. */
-export function mergeFindings(request: SearchRequest, all: readonly Findings[]): Findings {
+/** The best hits of several results, and of `others`. Throws SearchError. */
+export function bestHits(request: SearchRequest, all: readonly Findings[], others: Findings['hits']): Findings['hits'] {
   if (all.some(({ isTooLarge }) => isTooLarge === true))
     throw new SearchError('the hits have more than 64 MB: lower size, or choose fields with _source');
+  const lists = [others, ...all.map(({ hits }) => hits)].filter(({ length }) => length > 0);
+  if (lists.length <= 1) return lists[0] ?? [];
   const best = new Best<FoundHit>(request);
+  for (const hits of lists) for (const hit of hits) best.add(hit);
+  return best.sorted();
+}
+
+/** Merges the results of several threads or topics, and further hits. */
+export function mergeFindings(
+  request: SearchRequest,
+  all: readonly Findings[],
+  others: Findings['hits'] = [],
+): Findings {
+  const hits = bestHits(request, all, others);
   const aggregations = request.aggregations.start();
   let total = 0;
   let scoreMax = 0;
   for (const findings of all) {
     total += findings.total;
     scoreMax = Math.max(scoreMax, findings.scoreMax);
-    for (const hit of findings.hits) best.add(hit);
     request.aggregations.merge(aggregations, findings.aggregations);
   }
   const places = all.flatMap((each) => each.places ?? []);
-  return { places, total, scoreMax, hits: best.sorted(), aggregations, aggregationBytes: request.aggregations.bytes };
+  return { places, total, scoreMax, hits, aggregations, aggregationBytes: request.aggregations.bytes };
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { LookUps } from '../../../src/web/search/index/look-ups.ts';
+import { ReadPool } from '../../../src/web/read/pool.ts';
 import { lonelyServices } from '../host/support/web.ts';
 
 test("a user whose searches fill all threads does not delay another user's", () => {
@@ -8,13 +8,13 @@ test("a user whose searches fill all threads does not delay another user's", () 
   const newThread = () => {
     const users: unknown[] = [];
     threads.push(users);
-    return { call: (_: string, { user }: { user: string }) => new Promise(() => users.push(user)) };
+    return { call: (_: string, { task }: { task: string }) => new Promise(() => users.push(task)) };
   };
   const { host, kafka } = lonelyServices();
   kafka.close();
-  const lookUps = new LookUps(host, { newThread } as never);
-  const count = lookUps.idleThreads;
+  const pool = new ReadPool(host, { newThread } as never);
+  const count = pool.idleThreads;
   for (const user of [...Array(31).fill('ada'), 'bob', 'ada'])
-    void lookUps.lookUp({ task: {}, stored: [{}], user } as never, [], new AbortController().signal);
+    void pool.attempt({ program: {}, task: user, user } as never, new AbortController().signal);
   assert.deepEqual(threads.slice(count), [['bob']]);
 });

@@ -1,1 +1,0 @@
-export { keyRecords as default } from './key-records.ts';

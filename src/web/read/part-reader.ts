@@ -1,0 +1,104 @@
+import { isMissingPath, LongSteps } from '../../base/index.ts';
+import type { ScanRange } from '../scan/index.ts';
+import {
+  DamagedStoreError,
+  type Description,
+  describePart,
+  type PartTools,
+  restOf,
+  type UsablePart,
+} from '../store/index.ts';
+import type { Read } from './collector.ts';
+
+/** A slower filter restarts on fewer offsets, so that the thread serves others and notices a timeout. */
+const SLICE_MS = 100;
+const SLICE_OFFSETS_MIN = 64;
+
+/** The read has to begin again with a new collector, because a part failed after some of it was counted. */
+export class StartAgain extends Error {}
+
+/** The request has ended, or its slice of a part takes too long. */
+class Interrupted extends Error {}
+
+/** The parts that equal the log within the ranges of one read, and which of their offsets a collector has covered. */
+export class PartReader {
+  readonly topic: string;
+  /** In the order of the ranges, and of their offsets. */
+  readonly parts: readonly UsablePart[];
+  readonly covered: ScanRange[] = [];
+  readonly #read: Read;
+  readonly #onInvalid: PartTools['onInvalid'];
+  readonly #steps = new LongSteps();
+  #sliceOffsets = Number.POSITIVE_INFINITY;
+  #sliceEndMs = Number.POSITIVE_INFINITY;
+  #mayRepeat = false;
+
+  constructor(read: Read, parts: readonly UsablePart[], onInvalid: PartTools['onInvalid']) {
+    this.topic = read.topic;
+    this.parts = parts;
+    this.#read = read;
+    this.#onInvalid = onInvalid;
+  }
+
+  get isStopped(): boolean {
+    return Atomics.load(this.#read.stop, 0) !== 0;
+  }
+
+  get rest(): readonly ScanRange[] {
+    return restOf(this.#read.ranges, this.covered);
+  }
+
+  /**
+   * Calls `use` for the offsets of a part, or for slices of them if `use` spends long in `repeatable`. It returns whether
+   * it has covered the offsets. Throws StartAgain.
+   */
+  async read(part: UsablePart, use: (range: ScanRange) => boolean): Promise<void> {
+    const { partition } = part;
+    for (let from = part.from; from < part.to;) {
+      if (this.#steps.isOver) await this.#steps.next();
+      if (this.isStopped) return;
+      const range = { partition, from, to: Math.min(part.to, from + this.#sliceOffsets) };
+      const count = range.to - from;
+      const startMs = performance.now();
+      this.#mayRepeat = count > SLICE_OFFSETS_MIN;
+      try {
+        if (use(range)) this.covered.push(range);
+        if (performance.now() - startMs < SLICE_MS / 4) this.#sliceOffsets *= 2;
+        from = range.to;
+      } catch (error) {
+        if (!(error instanceof Interrupted)) throw this.#failure(error, part.path);
+        this.#sliceOffsets = Math.ceil(count / 8);
+      }
+    }
+  }
+
+  describe({ path }: UsablePart): Description {
+    try {
+      return describePart(path);
+    } catch (error) {
+      throw this.#failure(error, path);
+    }
+  }
+
+  /** For work in `read` that comes before anything is changed. */
+  repeatable<Result>(work: () => Result): Result {
+    if (this.#mayRepeat) this.#sliceEndMs = performance.now() + SLICE_MS;
+    try {
+      return work();
+    } finally {
+      this.#sliceEndMs = Number.POSITIVE_INFINITY;
+    }
+  }
+
+  /** Long work in `read` calls this now and then. It throws to end that work. */
+  readonly check = (): void => {
+    if (this.isStopped || performance.now() > this.#sliceEndMs) throw new Interrupted();
+  };
+
+  #failure(error: unknown, path: string): unknown {
+    if (isMissingPath(error)) return new StartAgain(`${path} was deleted`);
+    if (!(error instanceof DamagedStoreError)) return error;
+    this.#onInvalid({ kind: 'damaged', path });
+    return new StartAgain(`${path} is damaged`);
+  }
+}
