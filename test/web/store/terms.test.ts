@@ -196,5 +196,7 @@ test('an automaton reads only the blocks that can have its terms', () => {
   const { accepted, counts, size } = indexOf([...someIds(20_000), 'sync', 'zinc']);
   counts.readBytes = 0;
   assert.deepEqual(accepted(termsOf(regexpLanguage('[sz].nc', false))), ['sync', 'zinc']);
+  assert.deepEqual(accepted(termsOf(regexpLanguage('.*inc', false))), ['zinc']);
+  assert.deepEqual(accepted(similarTerms('sinks', 2, '')), []);
   assert.ok(counts.readBytes < size / 50, `${counts.readBytes} of ${size} bytes`);
 });

@@ -3,7 +3,7 @@ import type { Document } from '../document/document.ts';
 import { type Clause, NO_MATCH, selectRows } from '../query/clause.ts';
 import { isObject, type JsonObject, listOf, Options } from '../request/json-object.ts';
 import { SearchError } from '../request/search-error.ts';
-import type { Rows } from '../table/rows.ts';
+import { type Rows, without } from '../table/rows.ts';
 import type { Table } from '../table/table.ts';
 import type { LeafTest } from '../table/vector.ts';
 import { noDate } from '../time/date-style.ts';
@@ -58,7 +58,9 @@ export function filter(clause: Clause, buckets: Buckets): Aggregation {
 }
 
 export function missing(_: Options, source: ValueSource, buckets: Buckets): Aggregation {
-  return single({ has: (document) => source.leaves(document).length === 0 }, buckets);
+  const select: Part['select'] = (table, rows) =>
+    source.vectors(table) && without(rows, table.select(source.field, { matches: () => true, isAlwaysTrue: true }, rows));
+  return single({ has: (document) => source.leaves(document).length === 0, select }, buckets);
 }
 
 export function filters(options: Options, buckets: Buckets, compile: (query: unknown) => Clause): Aggregation {
@@ -67,7 +69,8 @@ export function filters(options: Options, buckets: Buckets, compile: (query: unk
     throw new SearchError('[filters] needs named queries, or a list of queries, in [filters]');
   const own = Object.entries(given).map(([key, query]): Part => ({ key, ...matchesOf(compile(query)) }));
   const otherKey = options.string('other_bucket_key');
-  const other: Part = { key: otherKey ?? '_other_', has: (document) => !own.some(({ has }) => has(document)) };
+  const other: Part = { key: otherKey ?? '_other_', has: (document) => !own.some(({ has }) => has(document)),
+ select: (table, rows) => own.reduce((left, { select }) => without(left, select!(table, left)!), rows) };
   const parts = (options.boolean('other_bucket') ?? otherKey !== undefined) ? [...own, other] : own;
   return parted(parts, buckets, (found) => ({ buckets: Array.isArray(given) ? found : byKey(parts, found) }));
 }

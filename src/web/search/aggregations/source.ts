@@ -11,6 +11,7 @@ import { type DateStyle, dateStyleIn } from '../time/date-style.ts';
 export interface ValueSource {
   readonly field: Field;
   readonly dates: DateStyle;
+  readonly missing: Leaf | undefined;
   readonly leaves: (document: Document) => readonly Leaf[];
   /** All values in a table; undefined if they have to be taken from each document. */
   readonly vectors: (table: Table) => readonly Vector[] | undefined;
@@ -35,6 +36,7 @@ export function valueSource(options: Options, { nowMs, fields }: QueryContext, n
   return {
     field,
     dates,
+    missing,
     leaves,
     vectors: (table) => (missing === undefined ? table.vectorsOf(field) : undefined),
     dateOf: field.isKeyword ? () => undefined : dateOf,

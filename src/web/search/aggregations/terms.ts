@@ -2,7 +2,7 @@ import type { Texts } from '../../store/index.ts';
 import { type Leaf, type Scalar, scalarOf } from '../../values/index.ts';
 import type { JsonObject, Options } from '../request/json-object.ts';
 import { groupRows } from '../table/groups.ts';
-import type { Rows } from '../table/rows.ts';
+import { type Rows, without } from '../table/rows.ts';
 import type { Table } from '../table/table.ts';
 import type { Vector } from '../table/vector.ts';
 import { type Aggregation, type AllValues, aggregation, type Bucket, type Buckets } from './aggregation.ts';
@@ -66,8 +66,13 @@ export function terms(
         if (key !== undefined) buckets.addTo(state.buckets, key, document);
     },
     addRows(state, table, rows) {
-      const vectors = source.vectors(table);
+      const vectors = table.vectorsOf(source.field);
       if (vectors === undefined) return false;
+      if (source.missing !== undefined) {
+        const lacking = without(rows, table.select(source.field, { matches: () => true, isAlwaysTrue: true }, rows));
+        const key = lacking.length === 0 ? undefined : keyIn(state, source.missing);
+        if (key !== undefined) buckets.addRowsTo(state.buckets, key, table, lacking);
+      }
       const [vector] = vectors;
       if (
         buckets.areBare &&

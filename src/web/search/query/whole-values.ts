@@ -224,7 +224,12 @@ export function placesClause(ids: readonly string[]): Clause {
     { kind: 'place', field: 'topic', matches: ({ topic }) => topics.has(topic) },
     { kind: 'place', field: 'id', matches, bounds },
   ]);
-  return plainClause(matches, prefilter, 1);
+  const select: Clause['select'] = (table, rows) => {
+    const { topic, partition } = table.source;
+    const own = places.filter((place) => place.topic === topic && place.partition === partition && wanted.has(idOf(place)));
+    return table.rowsAmong(rows, own.map(({ offset }) => offset).sort((a, b) => a - b));
+  };
+  return { ...plainClause(matches, prefilter, 1), select };
 }
 
 export function existsClause(field: Field): Clause {

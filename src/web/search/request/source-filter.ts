@@ -85,8 +85,11 @@ function namesIn(setting: unknown): readonly string[] {
 
 function keeper(wanted: readonly string[], unwanted: readonly string[], compile: (name: string) => NameTest): NameTest {
   const [some, none] = [wanted.map(compile), unwanted.map(compile)];
-  return (path) =>
+  const keeps: NameTest = (path) =>
     (some.length === 0 || some.some((matches) => matches(path))) && !none.some((matches) => matches(path));
+  // The hits of an answer mostly have the same fields.
+  const known = new Map<string, boolean>();
+  return (path) => (known.size < NAMES_MAX ? known.getOrInsertComputed(path, keeps) : keeps(path));
 }
 
 /** The mapping has `value.` before the fields of a document. */

@@ -270,7 +270,7 @@ export class Table implements StoredLeaves, VectorOwner {
 
   /** Those of the rows that have one of these ascending offsets. */
   rowsAmong(rows: Rows, offsets: ArrayLike<number>): Rows {
-    if (rows.length === 0) return rows;
+    if (rows.length === 0 || offsets.length === 0) return NO_ROWS;
     const kept = scratch(rows.length);
     let at = firstFrom(offsets, this.offsetOf(rows[0]!));
     let count = 0;

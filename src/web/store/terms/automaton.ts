@@ -1,5 +1,6 @@
 // Turns a pattern into a deterministic automaton over UTF-8, whose states are made when a term first reaches them.
 import { LRUCache } from 'lru-cache';
+import { ALPHABET_BITS } from './format.ts';
 
 /** A set of terms, as a machine that reads one code point after the other. */
 export interface TermPattern<State = unknown> {
@@ -21,6 +22,8 @@ export const DEAD = 1;
 const UNDECIDED = 2;
 export const START = 3;
 const STATES_MAX = 4_096;
+/** Limits of the search for a term of an alphabet, which must cost less than to read the blocks. */
+const [SEARCHED_STATES_MAX, ALPHABETS_MAX, LETTERS_MAX] = [256, 256, 14];
 /** The estimated memory of a state, with its row of the table and what its pattern keeps. */
 const STATE_BYTES = 2_048;
 
@@ -38,6 +41,8 @@ export class Automaton {
   readonly #nodes: Node[] = [];
   readonly #accepts: boolean[] = [];
   readonly #byName = new Map<string, number>();
+
+  readonly #byAlphabet = new Map<number, boolean>();
 
   constructor(pattern: TermPattern) {
     this.#pattern = pattern;
@@ -72,6 +77,27 @@ export class Automaton {
     if (state === DEAD || low + at === lowEnd) return state !== DEAD;
     for (let byte = bytes[low + at]!; byte <= bytes[high + at]!; byte++)
       if (this.next(state, byte) !== DEAD) return true;
+    return false;
+  }
+
+  /** False if no accepted term has only bytes of this alphabet. */
+  mayAcceptWithin(alphabet: number): boolean {
+    const known = this.#byAlphabet.get(alphabet);
+    if (known !== undefined) return known;
+    // Blocks of words each have another alphabet, with most of the letters. Those of ids have a few small ones.
+    const isLarge = alphabet >= ALPHABET_BITS[0x80]! || alphabet.toString(2).replaceAll('0', '').length > LETTERS_MAX;
+    if (isLarge || this.#byAlphabet.size === ALPHABETS_MAX) return true;
+    const bytes = [...ALPHABET_BITS.keys()].filter((byte) => (ALPHABET_BITS[byte]! & alphabet) !== 0);
+    return this.#byAlphabet.getOrInsert(alphabet, this.#reachesAcceptance(bytes));
+  }
+
+  #reachesAcceptance(bytes: readonly number[]): boolean {
+    const reached = new Set([START]);
+    for (const state of reached) {
+      if (state === DEAD) continue;
+      if (state === UNDECIDED || this.#accepts[state - START] || reached.size > SEARCHED_STATES_MAX) return true;
+      for (const byte of bytes) reached.add(this.next(state, byte));
+    }
     return false;
   }
 

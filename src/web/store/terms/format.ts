@@ -2,8 +2,8 @@
 // column has one. A *term* is a word as the analyzer produces it. Its *postings* are the texts that have it, with its
 // positions among the words of each.
 //
-// index   for each block its end and its checksum in four bytes each; a Bloom filter of all terms, if there are
-//         several blocks; and the first term of each block as in `Texts`
+// index   for each block its end, its checksum and its alphabet in four bytes each; a Bloom filter of all terms, if
+//         there are several blocks; and the first term of each block as in `Texts`
 // lengths for each text its number of words that count for scores, in one or four bytes; nothing if all are equal
 // block   terms in the order of their bytes, each with:
 //           varint  8 times the number of bytes that it shares with the previous term of the block, plus its flags
@@ -31,6 +31,16 @@ export const HAS_OVERFLOW = 2;
 
 /** Replaces the position of a term that a text has several times, or behind at least this many words. */
 export const OVERFLOW = 255;
+
+export const BLOCK_ENTRY_BYTES = 12;
+
+/**
+ * By byte: its bit in an *alphabet*, the set of the bytes in some terms. Each small letter has a bit, the digits share
+ * one, and so do the rest of ASCII and the bytes beyond it. Most blocks of a log have only ids and numbers, which few patterns can match.
+ */
+export const ALPHABET_BITS = new Int32Array(256).map(
+  (_, byte) => 1 << (byte >= 97 && byte <= 122 ? byte - 97 : byte >= 48 && byte <= 57 ? 26 : byte < 128 ? 27 : 28),
+);
 
 export function isBitmap(count: number, textCount: number): boolean {
   return count > 1 && 8 * count >= textCount;

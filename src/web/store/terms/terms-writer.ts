@@ -3,6 +3,7 @@ import { type Analyzer, isMarkCode, stemOf } from '../../values/index.ts';
 import { TextTable } from '../columns/text-table.ts';
 import { grown, Texts } from '../columns/texts.ts';
 import {
+  ALPHABET_BITS,
   bitmapBytes,
   filterBits,
   filterCell,
@@ -134,11 +135,12 @@ class BlockWriter {
   readonly #textCount: number;
   readonly #bytes: Buffer;
   readonly #firstTerms = new Texts();
-  /** The end and the checksum of each block. */
+  /** The end, the checksum and the alphabet of each block. */
   readonly #blocks: number[] = [];
   #at = 0;
   #blockAt = 0;
   #before = 0;
+  #alphabet = 0;
   /** The position that the block has stored last; -1 if the term had several. */
   #position = -1;
 
@@ -204,6 +206,8 @@ class BlockWriter {
       for (; at < end && source[at] === source[from]; at++) from++;
     }
     this.#before = term;
+    // The shared bytes are in the alphabet already.
+    for (let at = from; at < to; at++) this.#alphabet |= ALPHABET_BITS[source[at]!]!;
     let hexEnd = from;
     while (hexEnd < to && NIBBLES[source[hexEnd]!]! >= 0) hexEnd++;
     this.#addNumber(8 * (from - start) + flags + (hexEnd === to ? HEX : 0));
@@ -271,7 +275,8 @@ class BlockWriter {
 
   #endBlock(): void {
     if (this.#at === this.#blockAt) return;
-    this.#blocks.push(this.#at, crc32c(this.#bytes.subarray(this.#blockAt, this.#at)));
+    this.#blocks.push(this.#at, crc32c(this.#bytes.subarray(this.#blockAt, this.#at)), this.#alphabet);
+    this.#alphabet = 0;
     this.#blockAt = this.#at;
     this.#position = -1;
   }

@@ -5,7 +5,7 @@ import { Texts } from '../columns/texts.ts';
 import type { PartFile } from '../parts/part-file.ts';
 import { type TermPattern, withAutomaton } from './automaton.ts';
 import { BlockCursor, type TermVisitor } from './block.ts';
-import { filterBits, filterCell, filterHash } from './format.ts';
+import { BLOCK_ENTRY_BYTES, filterBits, filterCell, filterHash } from './format.ts';
 import { NO_FREQUENCIES, phraseIn, type Slot } from './phrases.ts';
 import type { Frequencies, Postings } from './postings.ts';
 import { compareBytes } from './sorting.ts';
@@ -49,8 +49,8 @@ export class Terms {
     this.#owner = owner;
     this.#storedLengths = lengths;
     this.#index = owner.read(terms!);
-    const firstsAt = 8 * terms!.blocks + 4 * terms!.filterCells;
-    this.#filter = this.#index.subarray(8 * terms!.blocks, firstsAt);
+    const firstsAt = BLOCK_ENTRY_BYTES * terms!.blocks + 4 * terms!.filterCells;
+    this.#filter = this.#index.subarray(BLOCK_ENTRY_BYTES * terms!.blocks, firstsAt);
     this.#firstTerms = new Texts(this.#index.subarray(firstsAt), terms!.blocks);
     this.#blocksAt = terms!.at + terms!.length;
     this.textCount = dictionary?.[0] ?? values;
@@ -95,8 +95,9 @@ export class Terms {
     const firsts = this.#firstTerms;
     withAutomaton(wanted, (automaton) => {
       const mayAccept = (block: number): boolean =>
-        block + 1 === firsts.length ||
-        automaton.mayAcceptBetween(firsts.bytes, firsts.startOf(block), firsts.endOf(block), firsts.startOf(block + 1));
+        automaton.mayAcceptWithin(this.#index.readInt32LE(BLOCK_ENTRY_BYTES * block + 8)) &&
+        (block + 1 === firsts.length ||
+          automaton.mayAcceptBetween(firsts.bytes, firsts.startOf(block), firsts.endOf(block), firsts.startOf(block + 1)));
       for (const block of this.#blocks(from, to, mayAccept))
         new BlockCursor(block, this.textCount).eachAccepted(automaton, visit);
     });
@@ -149,11 +150,11 @@ export class Terms {
   }
 
   #startOf(block: number): number {
-    return block === 0 ? 0 : this.#index.readUInt32LE(8 * block - 8);
+    return block === 0 ? 0 : this.#index.readUInt32LE(BLOCK_ENTRY_BYTES * (block - 1));
   }
 
   #crcOf(block: number): number {
-    return this.#index.readUInt32LE(8 * block + 4);
+    return this.#index.readUInt32LE(BLOCK_ENTRY_BYTES * block + 4);
   }
 
   /** Most parts lack a rare term, and need not be read for it. */
