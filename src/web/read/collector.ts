@@ -1,25 +1,8 @@
-import type { AnalyzerName } from '../../config/index.ts';
 import type { Decoder } from '../../decoding/index.ts';
 import type { KafkaRecord } from '../../protocol/index.ts';
-import type { Matcher, ScanRange, ScanSource } from '../scan/index.ts';
-import type { StoredPartition } from '../store/index.ts';
+import type { Matcher, ScanRange } from '../scan/index.ts';
 import type { LogReader } from './log-reader.ts';
 import type { PartReader } from './part-reader.ts';
-
-/** Offsets of a topic that a thread reads for a user who may read them. Plain data. */
-export interface Read {
-  readonly topic: string;
-  readonly topicId: string;
-  /** Parts with the terms of another analyzer are left out. Undefined if any will do. */
-  readonly analyzer?: AnalyzerName | undefined;
-  /** Those that have a store on this node. */
-  readonly partitions: readonly StoredPartition[];
-  readonly ranges: readonly ScanRange[];
-  /** Has the user's credentials. */
-  readonly source: ScanSource;
-  /** Element 0 becomes 1 when the result is no longer needed. */
-  readonly stop: Int32Array<SharedArrayBuffer>;
-}
 
 /** Computes one thread's share of a result. Each offset reaches one collector: in a part, or as a record. */
 export interface Collector<Result> extends Pick<Matcher, 'canSkip'> {

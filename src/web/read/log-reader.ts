@@ -2,7 +2,7 @@ import { batchRecords, eachRecord, Fetcher, type KafkaClient, KafkaError, record
 import { ErrorCode, iterateBatches, type KafkaRecord } from '../../protocol/index.ts';
 import { readBatches, type ScanRange } from '../scan/index.ts';
 import { logRecords } from '../store/index.ts';
-import type { Read } from './collector.ts';
+import type { Read } from './read.ts';
 
 /** Maximum number of concurrent requests. */
 const PARALLEL = 8;

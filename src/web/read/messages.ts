@@ -1,4 +1,5 @@
-import type { Collected, Read } from './collector.ts';
+import type { Collected } from './collector.ts';
+import type { Read } from './read.ts';
 
 /** A collector for a thread to run. */
 export interface CollectorCall {

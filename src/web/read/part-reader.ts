@@ -8,7 +8,7 @@ import {
   restOf,
   type UsablePart,
 } from '../store/index.ts';
-import type { Read } from './collector.ts';
+import type { Read } from './read.ts';
 
 /** A slower filter restarts on fewer offsets, so that the thread serves others and notices a timeout. */
 const SLICE_MS = 100;

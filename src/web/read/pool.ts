@@ -2,8 +2,9 @@ import { availableParallelism } from 'node:os';
 import { memoryPlan } from '../../config/index.ts';
 import type { UserName, WebHost } from '../api/index.ts';
 import { type Store, type StoredPartition, type StoreThread, sharedStore } from '../store/index.ts';
-import type { Collected, Read } from './collector.ts';
+import type { Collected } from './collector.ts';
 import type { ReadMethods, ReadSetup } from './messages.ts';
+import type { Read } from './read.ts';
 
 const THREADS_MAX = 8;
 /** The columns that each thread keeps, on a node with enough memory. */

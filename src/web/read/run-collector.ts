@@ -1,9 +1,10 @@
 import { offsetCount, type ScanRange } from '../scan/index.ts';
 import { type PartTools, restOf, usableParts } from '../store/index.ts';
-import type { Collected, Collector, CollectorContext, MakeCollector, Read } from './collector.ts';
+import type { Collected, Collector, CollectorContext, MakeCollector } from './collector.ts';
 import type { LogReader } from './log-reader.ts';
 import { PartReader, StartAgain } from './part-reader.ts';
 import { SHORT_OFFSETS } from './ranges.ts';
+import type { Read } from './read.ts';
 
 /** Maximum number of new starts because a part was merged or deleted meanwhile. */
 const STARTS_MAX = 5;

@@ -59,7 +59,8 @@ export function filter(clause: Clause, buckets: Buckets): Aggregation {
 
 export function missing(_: Options, source: ValueSource, buckets: Buckets): Aggregation {
   const select: Part['select'] = (table, rows) =>
-    source.vectors(table) && without(rows, table.select(source.field, { matches: () => true, isAlwaysTrue: true }, rows));
+    source.vectors(table) &&
+    without(rows, table.select(source.field, { matches: () => true, isAlwaysTrue: true }, rows));
   return single({ has: (document) => source.leaves(document).length === 0, select }, buckets);
 }
 
@@ -69,8 +70,11 @@ export function filters(options: Options, buckets: Buckets, compile: (query: unk
     throw new SearchError('[filters] needs named queries, or a list of queries, in [filters]');
   const own = Object.entries(given).map(([key, query]): Part => ({ key, ...matchesOf(compile(query)) }));
   const otherKey = options.string('other_bucket_key');
-  const other: Part = { key: otherKey ?? '_other_', has: (document) => !own.some(({ has }) => has(document)),
- select: (table, rows) => own.reduce((left, { select }) => without(left, select!(table, left)!), rows) };
+  const other: Part = {
+    key: otherKey ?? '_other_',
+    has: (document) => !own.some(({ has }) => has(document)),
+    select: (table, rows) => own.reduce((left, { select }) => without(left, select!(table, left)!), rows),
+  };
   const parts = (options.boolean('other_bucket') ?? otherKey !== undefined) ? [...own, other] : own;
   return parted(parts, buckets, (found) => ({ buckets: Array.isArray(given) ? found : byKey(parts, found) }));
 }

@@ -226,8 +226,13 @@ export function placesClause(ids: readonly string[]): Clause {
   ]);
   const select: Clause['select'] = (table, rows) => {
     const { topic, partition } = table.source;
-    const own = places.filter((place) => place.topic === topic && place.partition === partition && wanted.has(idOf(place)));
-    return table.rowsAmong(rows, own.map(({ offset }) => offset).sort((a, b) => a - b));
+    const own = places.filter(
+      (place) => place.topic === topic && place.partition === partition && wanted.has(idOf(place)),
+    );
+    return table.rowsAmong(
+      rows,
+      own.map(({ offset }) => offset).sort((a, b) => a - b),
+    );
   };
   return { ...plainClause(matches, prefilter, 1), select };
 }

@@ -277,7 +277,9 @@ export class Vector {
     if (rows.length === 0 || this.count === 0) return NO_ROWS;
     const { times, kind } = this;
     if (test.isAlwaysTrue === true && prefilter === UNKNOWN)
-      return this.#isOneForEachRow || this.path.includes(null) ? distinct(this.valuesIn(rows).owners, rows) : intersection(rows, this.#places.owners);
+      return this.#isOneForEachRow || this.path.includes(null)
+        ? distinct(this.valuesIn(rows).owners, rows)
+        : intersection(rows, this.#places.owners);
     if (times !== undefined && test.times !== undefined) {
       const inside = times.#within(test.times, () => false, rows);
       // In the first and the last millisecond, the finer digits of the text decide.

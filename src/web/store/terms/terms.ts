@@ -97,7 +97,12 @@ export class Terms {
       const mayAccept = (block: number): boolean =>
         automaton.mayAcceptWithin(this.#index.readInt32LE(BLOCK_ENTRY_BYTES * block + 8)) &&
         (block + 1 === firsts.length ||
-          automaton.mayAcceptBetween(firsts.bytes, firsts.startOf(block), firsts.endOf(block), firsts.startOf(block + 1)));
+          automaton.mayAcceptBetween(
+            firsts.bytes,
+            firsts.startOf(block),
+            firsts.endOf(block),
+            firsts.startOf(block + 1),
+          ));
       for (const block of this.#blocks(from, to, mayAccept))
         new BlockCursor(block, this.textCount).eachAccepted(automaton, visit);
     });
