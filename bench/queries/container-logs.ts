@@ -6,15 +6,15 @@ const STEP_MS = 20;
 const APPS = ['api', 'auth', 'billing', 'cart', 'images', 'ingress', 'orders', 'reports', 'scheduler', 'worker'];
 const CLIENTS = ['Mozilla/5.0 (X11; Linux x86_64) Firefox/141.0', 'okhttp/4.12.0', 'curl/8.5.0', 'Go-http-client/2.0'];
 
-function hash(line: number, salt: number): number {
+export function hash(line: number, salt: number): number {
   let x = Math.imul(line ^ Math.imul(salt + 1, 0x9e3779b9), 0x85ebca6b);
   x = Math.imul(x ^ (x >>> 13), 0xc2b2ae35);
   return (x ^ (x >>> 16)) >>> 0;
 }
 
 /** Small numbers are more frequent. */
-const skewed = (line: number, salt: number, limit: number): number => Math.floor(limit ** (hash(line, salt) / 2 ** 32));
-const timeOf = (line: number): string => new Date(FIRST_MS + line * STEP_MS).toISOString();
+export const skewed = (line: number, salt: number, limit: number): number => Math.floor(limit ** (hash(line, salt) / 2 ** 32));
+export const timeOf = (line: number): string => new Date(FIRST_MS + line * STEP_MS).toISOString();
 const requestOf = (line: number): string => `r${hash(line, 1).toString(36)}x${hash(line, 2).toString(36)}`;
 
 function messageOf(line: number): readonly [level: string, text: string] {
