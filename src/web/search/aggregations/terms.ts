@@ -89,13 +89,7 @@ export function terms(
     },
     merge(into, from) {
       into.hasDates ||= from.hasDates;
-      for (const each of from.counted) {
-        if (into.counted.length < UNMERGED_MAX) into.counted.push(each);
-        else {
-          into.counted[UNMERGED_MAX] ??= new TextCounts();
-          entries.takeBytes((into.counted[UNMERGED_MAX] as TextCounts).addAll(each));
-        }
-      }
+      for (const each of from.counted) entries.takeBytes(addCounted(into.counted, each));
       buckets.mergeMaps(into.buckets, from.buckets);
     },
     finish(state) {
@@ -119,6 +113,16 @@ export function terms(
       };
     },
   });
+}
+
+/** Returns the memory that it has taken. */
+function addCounted(all: CountedTexts[], more: CountedTexts): number {
+  if (all.length < UNMERGED_MAX) {
+    all.push(more);
+    return 0;
+  }
+  all[UNMERGED_MAX] ??= new TextCounts();
+  return (all[UNMERGED_MAX] as TextCounts).addAll(more);
 }
 
 /** Most entries lose by their count, so that their text is never decoded. */
