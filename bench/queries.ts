@@ -2,9 +2,10 @@
  * Measures SQL and search over a searchable topic, beside DuckDB over a Parquet file of the same rows, and checks every
  * answer. Prints a table for each data set.
  *
- *   node bench/queries.ts [--records 2000000] [--scan] [--memory MEBIBYTES] [DATA_SET...]
+ *   node bench/queries.ts [--records 2000000] [--scan] [--memory MEBIBYTES] [--beside SERVER] [DATA_SET...]
  *
  * --scan: the topic is not searchable. --memory: the node runs in a cgroup of this size, which needs root.
+ * --beside: the bin/chronik-server of another release, whose SQL is measured in turns with this one's.
  * `compat/web/with-opensearch.sh node bench/queries.ts` measures the searches in OpenSearch too.
  */
 import { appendFileSync } from 'node:fs';
@@ -22,13 +23,13 @@ const [PARTITIONS, BATCH_RECORDS, ROUNDS] = [6, 500, 5];
 const OPENSEARCH = process.env['OPENSEARCH_URL'];
 
 const { values: options, positionals } = parseArgs({
-  options: { records: { type: 'string', default: '2000000' }, scan: { type: 'boolean' }, memory: { type: 'string' } },
+  options: { records: { type: 'string', default: '2000000' }, scan: { type: 'boolean' }, memory: { type: 'string' }, beside: { type: 'string' } },
   allowPositionals: true,
 });
 const records = Number(options.records);
 
-/** Writes the records to the topic `t`, to a file of JSON lines, and to OpenSearch. */
-async function load({ record, schema, encode }: DataSet, port: number, file: string): Promise<void> {
+/** Writes the records to the topic `t`. With a file, also to that as JSON lines, and to OpenSearch. */
+async function load({ record, schema, encode }: DataSet, port: number, file?: string): Promise<void> {
   const kafka = new KafkaClient([{ host: '127.0.0.1', port }]);
   const settings = [['searchable', String(options.scan !== true)]] as const;
   await createTopics(kafka, [{ name: 't', partitions: PARTITIONS, replicationFactor: 1, settings }]);
@@ -38,7 +39,7 @@ async function load({ record, schema, encode }: DataSet, port: number, file: str
     const all = Array.from({ length: Math.min(BATCH_RECORDS * PARTITIONS, records - first) }, (_, at) =>
       record(first + at),
     );
-    appendFileSync(file, all.map((each) => `${JSON.stringify(each)}\n`).join(''));
+    if (file !== undefined) appendFileSync(file, all.map((each) => `${JSON.stringify(each)}\n`).join(''));
     const inputs = all.map((each, at) => ({
       key: Buffer.from(`k${first + at}`),
       value: Buffer.concat([mark, encode(each)]),
@@ -49,7 +50,7 @@ async function load({ record, schema, encode }: DataSet, port: number, file: str
         sendRecords(kafka, { topic: 't', partition }, own),
       ),
     );
-    if (OPENSEARCH === undefined) continue;
+    if (OPENSEARCH === undefined || file === undefined) continue;
     const { errors } = await ask(
       `${OPENSEARCH}/t/_bulk?filter_path=errors`,
       all.map((each) => `{"index":{}}\n${JSON.stringify(each)}\n`).join(''),
@@ -90,7 +91,7 @@ async function timesOf(sides: readonly ((n: number) => Promise<unknown[][]>)[], 
   return times.map((each) => median(each.slice(warmUps)));
 }
 
-async function measure(name: string, set: DataSet, node: MeasuredNode): Promise<void> {
+async function measure(name: string, set: DataSet, node: MeasuredNode, beside?: MeasuredNode): Promise<void> {
   const { url, port, folder } = node;
   if (OPENSEARCH !== undefined)
     await ask(
@@ -101,7 +102,9 @@ async function measure(name: string, set: DataSet, node: MeasuredNode): Promise<
   await load(set, port, join(folder, 'rows.json'));
   if (OPENSEARCH !== undefined)
     for (const step of ['_refresh', '_forcemerge', '_flush']) await ask(`${OPENSEARCH}/t/${step}`);
-  if (options.scan !== true) await until(3_600_000, 'the index', async () => (await node.lag()) === 0);
+  if (beside !== undefined) await load(set, beside.port);
+  const nodes = beside === undefined ? [node] : [node, beside];
+  for (const each of options.scan === true ? [] : nodes) await until(3_600_000, 'the index', async () => (await each.lag()) === 0);
   console.log(`\n${name}: ${records} records in ${(await settled(node.cpuSeconds)).toFixed(0)} CPU seconds`);
   const [log, index] = ['**/t-[0-9]*/*.log', 'search/*/*'].map((pattern) => node.megabytes(pattern).toFixed(0));
   console.log(`MB: log ${log}, index ${index}\n`);
@@ -109,16 +112,16 @@ async function measure(name: string, set: DataSet, node: MeasuredNode): Promise<
   const duck = await instance.connect();
   await duck.run(`copy (from read_json('${folder}/rows.json')) to '${folder}/rows.parquet'`);
   await duck.run(`create view t as select *, '' as _value from '${folder}/rows.parquet'`);
-  console.log('| ms | Chronik | DuckDB on Parquet | OpenSearch |\n| --- | ---: | ---: | ---: |');
+  console.log('| ms | Chronik | DuckDB on Parquet | OpenSearch, or the other release |\n| --- | ---: | ---: | ---: |');
   for (const query of set.queries) {
-    const inSql = async (n: number) =>
-      (await ask(`${url}/_sql`, { query: query.sql(n), timeout_secs: 600 })).rows.map(Object.values);
+    const inSql = nodes.map((each) => async (n: number) =>
+      (await ask(`${each.url}/_sql`, { query: query.sql(n), timeout_secs: 600 })).rows.map(Object.values));
     const searches = [url, ...(OPENSEARCH === undefined ? [] : [OPENSEARCH])].map(
       (each) => (n: number) => searchRows(each, query, n),
     );
     const sides = [
       async (n: number) => (await duck.runAndReadAll(query.sql(n))).getRows(),
-      ...(query.search ? searches : [inSql]),
+      ...(query.search ? searches : inSql),
     ];
     const title = `${query.search ? 'search' : 'SQL'}: ${query.name}`;
     const [parquet, ours, other = ''] = (await timesOf(sides, title)).map((ms) => ms.toFixed(0));
@@ -132,5 +135,6 @@ for (const name of positionals.length > 0 ? positionals : Object.keys(DATA_SETS)
   const set = DATA_SETS[name];
   if (set === undefined)
     throw new Error(`there is no data set ${name}: choose from ${Object.keys(DATA_SETS).join(', ')}`);
-  await withNode(options.memory, (node) => measure(name, set, node));
+  await withNode(options.memory, (node) =>
+ options.beside === undefined ? measure(name, set, node) : withNode(undefined, (other) => measure(name, set, node, other), options.beside));
 }

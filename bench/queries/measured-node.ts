@@ -27,6 +27,7 @@ export interface MeasuredNode {
 export async function withNode(
   mebibytes: string | undefined,
   work: (node: MeasuredNode) => Promise<void>,
+  command = join(repositoryRoot, 'bin', 'chronik-server'),
 ): Promise<void> {
   const folder = temporaryDirectory('queries');
   const data = join(folder.path, 'data');
@@ -39,7 +40,7 @@ export async function withNode(
     const place = ['--bind-addr', '127.0.0.1', '--kafka-port', `${port}`, '--data-dir', data];
     const [program, ...parameters] = [
       ...(cgroup?.enter ?? []),
-      join(repositoryRoot, 'bin', 'chronik-server'),
+      command,
       ...place,
     ];
     server.spawn({ program: program!, parameters, environment: {} });
