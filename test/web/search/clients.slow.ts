@@ -1,3 +1,4 @@
+import { ReadPool } from '../../../src/web/read/pool.ts';
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { gzipSync } from 'node:zlib';
@@ -205,6 +206,8 @@ test('bodies may be compressed, within the same limit', async () => {
 
 test('an answer without a batch that cannot be read does not look complete', async (t) => {
   const unreadable = { count: 1, partition: 0, offset: 2, reason: 'the CRC of the batch is wrong' };
+  // The pool leaves such a batch to a scan.
+  t.mock.method(ReadPool.prototype, 'attempt', async () => undefined);
   t.mock.method(Scanner.prototype, 'scan', async function* (): AsyncGenerator<ScanEvent, void> {
     const progress = { scannedRecords: 3, scannedBytes: 0, totalRecords: 3, hits: 0, place: null, unreadable };
     yield { hits: [], progress, isComplete: true };
