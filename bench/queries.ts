@@ -23,7 +23,12 @@ const [PARTITIONS, BATCH_RECORDS, ROUNDS] = [6, 500, 5];
 const OPENSEARCH = process.env['OPENSEARCH_URL'];
 
 const { values: options, positionals } = parseArgs({
-  options: { records: { type: 'string', default: '2000000' }, scan: { type: 'boolean' }, memory: { type: 'string' }, beside: { type: 'string' } },
+  options: {
+    records: { type: 'string', default: '2000000' },
+    scan: { type: 'boolean' },
+    memory: { type: 'string' },
+    beside: { type: 'string' },
+  },
   allowPositionals: true,
 });
 const records = Number(options.records);
@@ -104,7 +109,8 @@ async function measure(name: string, set: DataSet, node: MeasuredNode, beside?: 
     for (const step of ['_refresh', '_forcemerge', '_flush']) await ask(`${OPENSEARCH}/t/${step}`);
   if (beside !== undefined) await load(set, beside.port);
   const nodes = beside === undefined ? [node] : [node, beside];
-  for (const each of options.scan === true ? [] : nodes) await until(3_600_000, 'the index', async () => (await each.lag()) === 0);
+  for (const each of options.scan === true ? [] : nodes)
+    await until(3_600_000, 'the index', async () => (await each.lag()) === 0);
   console.log(`\n${name}: ${records} records in ${(await settled(node.cpuSeconds)).toFixed(0)} CPU seconds`);
   const [log, index] = ['**/t-[0-9]*/*.log', 'search/*/*'].map((pattern) => node.megabytes(pattern).toFixed(0));
   console.log(`MB: log ${log}, index ${index}\n`);
@@ -114,8 +120,10 @@ async function measure(name: string, set: DataSet, node: MeasuredNode, beside?: 
   await duck.run(`create view t as select *, '' as _value from '${folder}/rows.parquet'`);
   console.log('| ms | Chronik | DuckDB on Parquet | OpenSearch, or the other release |\n| --- | ---: | ---: | ---: |');
   for (const query of set.queries) {
-    const inSql = nodes.map((each) => async (n: number) =>
-      (await ask(`${each.url}/_sql`, { query: query.sql(n), timeout_secs: 600 })).rows.map(Object.values));
+    const inSql = nodes.map(
+      (each) => async (n: number) =>
+        (await ask(`${each.url}/_sql`, { query: query.sql(n), timeout_secs: 600 })).rows.map(Object.values),
+    );
     const searches = [url, ...(OPENSEARCH === undefined ? [] : [OPENSEARCH])].map(
       (each) => (n: number) => searchRows(each, query, n),
     );
@@ -136,5 +144,8 @@ for (const name of positionals.length > 0 ? positionals : Object.keys(DATA_SETS)
   if (set === undefined)
     throw new Error(`there is no data set ${name}: choose from ${Object.keys(DATA_SETS).join(', ')}`);
   await withNode(options.memory, (node) =>
- options.beside === undefined ? measure(name, set, node) : withNode(undefined, (other) => measure(name, set, node, other), options.beside));
+    options.beside === undefined
+      ? measure(name, set, node)
+      : withNode(undefined, (other) => measure(name, set, node, other), options.beside),
+  );
 }

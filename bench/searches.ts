@@ -41,7 +41,10 @@ interface Measured extends Request {
 async function fill(url: string, { record }: Shape): Promise<string[]> {
   const ids: string[] = [];
   for (let first = 0; first < records; first += BULK_RECORDS) {
-    const lines = Array.from({ length: Math.min(BULK_RECORDS, records - first) }, (_, at) => `{"create":{}}\n${record(first + at)}\n`);
+    const lines = Array.from(
+      { length: Math.min(BULK_RECORDS, records - first) },
+      (_, at) => `{"create":{}}\n${record(first + at)}\n`,
+    );
     const { errors, items } = await ask(`${url}/t/_bulk?filter_path=errors,items.*._id`, lines.join(''));
     equal(errors, false, `errors of ${url}`);
     if (ids.length < 20) ids.push(items[0].create._id);
@@ -76,7 +79,8 @@ async function answerOf(url: string, { title, kind, body }: Request): Promise<st
   if (kind === 'by time') return `${hits.hits.map(({ sort }: { sort: number[] }) => sort[0])}`;
   const numbers: string[] = [];
   JSON.stringify(ESTIMATED.test(title) ? {} : aggregations.by, (name, value) => {
-    if (typeof value === 'number' && name !== 'doc_count_error_upper_bound') numbers.push(`${name} ${value.toPrecision(9)}`);
+    if (typeof value === 'number' && name !== 'doc_count_error_upper_bound')
+      numbers.push(`${name} ${value.toPrecision(9)}`);
     return value;
   });
   return `${numbers.sort()}`;
@@ -85,7 +89,8 @@ async function answerOf(url: string, { title, kind, body }: Request): Promise<st
 async function measure(name: string, node: MeasuredNode): Promise<Measured[]> {
   const shape = SHAPES[name]!;
   const sides = [{ url: node.url, requests: requestsFor(shape, await fillChronik(node, shape)) }];
-  if (OPENSEARCH !== undefined) sides.push({ url: OPENSEARCH, requests: requestsFor(shape, await fillOpenSearch(OPENSEARCH, shape)) });
+  if (OPENSEARCH !== undefined)
+    sides.push({ url: OPENSEARCH, requests: requestsFor(shape, await fillOpenSearch(OPENSEARCH, shape)) });
   const all = sides[0]!.requests.map((request) => ({ request, times: sides.map((): number[] => []) }));
   // The first half of the rounds warms both compilers.
   for (let round = 0; round < rounds; round++)
@@ -97,7 +102,9 @@ async function measure(name: string, node: MeasuredNode): Promise<Measured[]> {
         if (round >= rounds >> 1) times[side]!.push(performance.now() - startMs);
       }
       if (round > 0 || answers[0] === answers.at(-1)) continue;
-      console.error(`${name}: ${request.title}, ${request.kind}: ${answers.map((each) => each.slice(0, 200)).join(' instead of ')}`);
+      console.error(
+        `${name}: ${request.title}, ${request.kind}: ${answers.map((each) => each.slice(0, 200)).join(' instead of ')}`,
+      );
       process.exitCode = 1;
     }
   if (OPENSEARCH !== undefined) await ask(`${OPENSEARCH}/t`, undefined, 'DELETE');
@@ -114,14 +121,19 @@ function printRow(title: string, ms: readonly number[]): void {
 
 function printMean(title: string, some: readonly Measured[]): void {
   const meanOf = (side: number) => Math.exp(some.reduce((sum, { ms }) => sum + Math.log(ms[side]!), 0) / some.length);
-  printRow(`${title}, geometric mean`, some[0]!.ms.map((_, side) => meanOf(side)));
+  printRow(
+    `${title}, geometric mean`,
+    some[0]!.ms.map((_, side) => meanOf(side)),
+  );
 }
 
 const measured: Measured[] = [];
 for (const name of positionals.length > 0 ? positionals : Object.keys(SHAPES))
   await withNode(options.memory, async (node) => void measured.push(...(await measure(name, node))));
 console.log(`| ${records} records, ms | Chronik | OpenSearch | Ratio |\n| --- | ---: | ---: | ---: |`);
-for (const { shape, title, kind, ms } of measured.toSorted((a, b) => badness(b) - badness(a)).slice(0, Number(options.worst)))
+for (const { shape, title, kind, ms } of measured
+  .toSorted((a, b) => badness(b) - badness(a))
+  .slice(0, Number(options.worst)))
   printRow(`${shape}: ${title}, ${kind}`, ms);
 for (const [title, some] of Map.groupBy(measured, ({ shape, kind }) => `${shape}: ${kind}`)) printMean(title, some);
 printMean(`all ${measured.length}`, measured);

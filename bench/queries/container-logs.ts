@@ -13,7 +13,8 @@ export function hash(line: number, salt: number): number {
 }
 
 /** Small numbers are more frequent. */
-export const skewed = (line: number, salt: number, limit: number): number => Math.floor(limit ** (hash(line, salt) / 2 ** 32));
+export const skewed = (line: number, salt: number, limit: number): number =>
+  Math.floor(limit ** (hash(line, salt) / 2 ** 32));
 export const timeOf = (line: number): string => new Date(FIRST_MS + line * STEP_MS).toISOString();
 const requestOf = (line: number): string => `r${hash(line, 1).toString(36)}x${hash(line, 2).toString(36)}`;
 

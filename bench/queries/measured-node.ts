@@ -38,11 +38,7 @@ export async function withNode(
   try {
     cgroup?.create(Number(mebibytes) * 2 ** 20);
     const place = ['--bind-addr', '127.0.0.1', '--kafka-port', `${port}`, '--data-dir', data];
-    const [program, ...parameters] = [
-      ...(cgroup?.enter ?? []),
-      command,
-      ...place,
-    ];
+    const [program, ...parameters] = [...(cgroup?.enter ?? []), command, ...place];
     server.spawn({ program: program!, parameters, environment: {} });
     await until(60_000, 'the start', async () => (await describe('127.0.0.1', port)) !== undefined);
     await work({

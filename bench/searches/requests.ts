@@ -5,7 +5,10 @@ import type { Shape } from './shapes.ts';
 /** Elasticsearch stops at 50 words for a prefix or a fuzzy word, and Chronik takes all. */
 const ALL_WORDS = { max_expansions: 1_000 };
 
-function clauses({ text, label, keyword, id, number, words, phrase }: Shape, ids: readonly string[]): Record<string, object> {
+function clauses(
+  { text, label, keyword, id, number, words, phrase }: Shape,
+  ids: readonly string[],
+): Record<string, object> {
   const [frequent, middling, rare] = words;
   const match = (query: string, options = {}) => ({ match: { [text]: { query, ...options } } });
   const misspelt = `${rare.slice(0, 3)}q${rare.slice(4)}`;
@@ -16,9 +19,13 @@ function clauses({ text, label, keyword, id, number, words, phrase }: Shape, ids
     minimum_should_match: match([...words, ...phrase].join(' '), { minimum_should_match: 2 }),
     match_phrase: { match_phrase: { [text]: phrase.join(' ') } },
     'match_phrase with slop': { match_phrase: { [text]: { query: `${phrase[0]} ${phrase[2]}`, slop: 2 } } },
-    match_phrase_prefix: { match_phrase_prefix: { [text]: { query: `${phrase[1]} ${phrase[2].slice(0, 4)}`, ...ALL_WORDS } } },
+    match_phrase_prefix: {
+      match_phrase_prefix: { [text]: { query: `${phrase[1]} ${phrase[2].slice(0, 4)}`, ...ALL_WORDS } },
+    },
     match_bool_prefix: { match_bool_prefix: { [text]: `${rare} ${middling.slice(0, 5)}` } },
-    multi_match: { multi_match: { query: `${middling} ${keyword}`, fields: [text, `${label}^2`], type: 'most_fields' } },
+    multi_match: {
+      multi_match: { query: `${middling} ${keyword}`, fields: [text, `${label}^2`], type: 'most_fields' },
+    },
     'query_string in all fields': { query_string: { query: `${middling} OR ${rare}` } },
     simple_query_string: { simple_query_string: { query: `"${phrase.join(' ')}" | ${rare}`, fields: [text] } },
     term: { term: { [`${label}.keyword`]: keyword } },
@@ -48,7 +55,10 @@ function aggregations({ text, label, id, number, words }: Shape): Record<string,
   return {
     'terms, few values': { terms: { field: `${label}.keyword`, size: 50, missing: 'none' } },
     'terms, many values': { terms: { field: `${id}.keyword`, size: 5, shard_size: 1_000 } },
-    'terms with a metric': { terms: { field: `${label}.keyword`, size: 50 }, aggs: { own: { max: { field: number } } } },
+    'terms with a metric': {
+      terms: { field: `${label}.keyword`, size: 50 },
+      aggs: { own: { max: { field: number } } },
+    },
     date_histogram: minutes,
     auto_date_histogram: { auto_date_histogram: { field: 'time', buckets: 20 } },
     histogram: { histogram: { field: number, interval: 10_000 } },

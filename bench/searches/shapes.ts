@@ -19,7 +19,13 @@ export interface Shape {
 
 const SYLLABLES = 'ba co di fu ga he ki lo mu na pe ri so tu va wi xo yu za an el ist or um'.split(' ');
 const STATES = ['paid', 'paid', 'shipped', 'shipped', 'shipped', 'open', 'returned', 'cancelled'];
-const NOTES = ['leave at the door', 'call before delivery', 'gift wrapping please', 'call the neighbour before noon', 'fragile'];
+const NOTES = [
+  'leave at the door',
+  'call before delivery',
+  'gift wrapping please',
+  'call the neighbour before noon',
+  'fragile',
+];
 
 /** Frequent words are short. */
 function wordOf(rank: number): string {
@@ -43,7 +49,8 @@ function order(number: number): string {
     customer: { id: `c${skewed(number, 3, 40_000)}`, city: wordOf(skewed(number, 4, 500)) },
     cents: skewed(number, 5, 200_000),
     items,
-    notes: hash(number, 6) % 3 === 0 ? [NOTES[hash(number, 7) % 5], `${NOTES[hash(number, 8) % 5]} ${items[0]!.name}`] : [],
+    notes:
+      hash(number, 6) % 3 === 0 ? [NOTES[hash(number, 7) % 5], `${NOTES[hash(number, 8) % 5]} ${items[0]!.name}`] : [],
   });
 }
 

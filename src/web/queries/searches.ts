@@ -2,6 +2,7 @@ import { HttpError } from '../../base/index.ts';
 import { memoryPlan } from '../../config/index.ts';
 import { isObject, parseJson, toJson } from '../../decoding/index.ts';
 import type { WebHost, WebServices } from '../api/index.ts';
+import { sharedReadPool } from '../read/index.ts';
 import {
   chosenTopics,
   dailyNames,
@@ -9,7 +10,6 @@ import {
   type Search as Prepared,
   partsOf,
   SearchEngine,
-  sharedLookUps,
 } from '../search/index.ts';
 import type { NewRecords } from './new-records.ts';
 
@@ -60,7 +60,7 @@ class QuietEngine extends SearchEngine {
   }
 }
 
-const createEngine = (host: WebHost) => new QuietEngine(host.shared.get(sharedLookUps), memoryPlan(host.config).scale);
+const createEngine = (host: WebHost) => new QuietEngine(host.shared.get(sharedReadPool), memoryPlan(host.config).scale);
 
 /** Returns the complete answer to a search, whose numbers keep their digits. Throws if it would be incomplete. */
 export async function find(

@@ -49,7 +49,7 @@ export class LogReader {
     const stable = Math.max(from, Math.min(to, source.held?.get(partition)?.from ?? to));
     let reached = from;
     for await (const { records, next } of logRecords(
-      { network: this.#kafka, fetcher: this.#fetcher },
+      { network: this.#kafka, fetcher: this.#fetcher, checksCrc: true },
       own,
       from,
       stable,

@@ -1,9 +1,9 @@
-import { ReadPool } from '../../../src/web/read/pool.ts';
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { sendRecords } from '../../../src/client/index.ts';
 import { searchModule } from '../../../src/web/elastic/index.ts';
+import { ReadPool } from '../../../src/web/read/pool.ts';
 import { type ScanEvent, Scanner } from '../../../src/web/scan/index.ts';
 import { startWeb, type TestWeb } from '../host/support/web.ts';
 import type { Json } from './reference/recorded.ts';

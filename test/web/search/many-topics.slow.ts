@@ -20,9 +20,20 @@ test('a search of many topics keeps only the best hits, and sums their buckets',
   const ranks = ({ hits }: { hits: { hits: { sort: number[] }[] } }) => hits.hits.map(({ sort }) => sort[0]);
   const last = TOPICS.length * RECORDS - 1;
 
-  const highest = await search({ size: RECORDS, sort: { rank: 'desc' }, timeout: '200s', aggs: { kinds: { terms: { field: 'kind' } } } });
-  assert.deepEqual(ranks(highest), Array.from({ length: RECORDS }, (_, at) => last - at));
-  assert.deepEqual(highest.aggregations.kinds.buckets.map(({ doc_count }: { doc_count: number }) => doc_count), [400, 400]);
+  const highest = await search({
+    size: RECORDS,
+    sort: { rank: 'desc' },
+    timeout: '200s',
+    aggs: { kinds: { terms: { field: 'kind' } } },
+  });
+  assert.deepEqual(
+    ranks(highest),
+    Array.from({ length: RECORDS }, (_, at) => last - at),
+  );
+  assert.deepEqual(
+    highest.aggregations.kinds.buckets.map(({ doc_count }: { doc_count: number }) => doc_count),
+    [400, 400],
+  );
   const lowest = await search({ from: 18, size: 4, sort: 'rank', _source: false, timeout: '200s' });
   assert.deepEqual([ranks(lowest), lowest.hits.total.value], [[18, 19, 20, 21], last + 1]);
 });

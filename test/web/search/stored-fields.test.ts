@@ -19,7 +19,10 @@ async function filled(folder: string, dice: Dice): Promise<MemoryLog> {
     const odd = dice.pick(at < 60 ? ODD : [...ODD, ...NESTED]);
     const text = `{"line":"n ${at}","time":"2026-01-31T12:00:0${at % 9}Z","odd":${odd},"pod":{"name":"p${at % 3}","odd":${odd}}${at === 70 ? ',"line.x":1' : ''}}`;
     const names = [...(at % 2 === 0 ? ['__document'] : []), ...(at % 4 === 0 ? ['__id'] : [])];
-    log.records.push({ value: Buffer.from(text), headers: names.map((key) => ({ key, value: Buffer.from(`id${at}`) })) });
+    log.records.push({
+      value: Buffer.from(text),
+      headers: names.map((key) => ({ key, value: Buffer.from(`id${at}`) })),
+    });
   }
   await log.catchUp(log.open(30));
   return log;

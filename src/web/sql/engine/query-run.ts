@@ -1,3 +1,4 @@
+import { offsetCount } from '../../scan/index.ts';
 import type { DuckRun } from '../duck/types.ts';
 import type { EngineQuery, SqlEnd } from '../messages.ts';
 import { TABLE_FUNCTIONS } from '../postgres/dialect/postgres-dialect.ts';
@@ -197,9 +198,7 @@ export class QueryRun {
         );
         if (!this.#query.allowsPartial && !READS_NO_RECORDS.test(sql))
           this.#missing.assertNone([...topics.values()].some(({ isCurrent }) => isCurrent));
-        const sizes = [...views.byId.values()].map(
-          ({ topic, ranges }) => [topic, ranges.reduce((sum, { from, to }) => sum + to - from, 0)] as const,
-        );
+        const sizes = [...views.byId.values()].map(({ topic, ranges }) => [topic, offsetCount(ranges)] as const);
         const readsCluster = syntax.tables.some(({ schema }) => schema.toLowerCase() === 'chronik');
         this.#parts.send({ kind: 'topics', offsets: new Map(sizes), readsCluster });
         const resultFormats = postgres?.resultFormats ?? [];

@@ -1,4 +1,4 @@
-import { type Gap, heldIn, type ScanRange } from '../../scan/index.ts';
+import { type Gap, heldIn, offsetCount, type ScanRange } from '../../scan/index.ts';
 import { COUNTS_FUNCTION, type ScanTable } from '../duck/types.ts';
 import type { SavedRun, Snapshot, TopicMarks } from '../messages.ts';
 import { queryError } from '../sql-error.ts';
@@ -167,7 +167,7 @@ export class Views {
 
   #setTables(...more: readonly ScanTable[]): void {
     const scanTables = [...this.byId].map(([id, { keyType, valueType, ranges, read }]) => {
-      const recordsEstimate = ranges.reduce((sum, { from, to }) => sum + to - from, 0);
+      const recordsEstimate = offsetCount(ranges);
       return { id, keyType, valueType, recordsEstimate, marks: read.marks };
     });
     this.#parts.duck.setTables([...scanTables, ...more]);

@@ -6,7 +6,7 @@ import {
   type ReadNetwork,
   visibleBatches,
 } from '../../../client/index.ts';
-import { batchHeader, iterateBatches, type KafkaRecord } from '../../../protocol/index.ts';
+import { batchHeader, iterateBatches, type KafkaRecord, RecordsError } from '../../../protocol/index.ts';
 import { type NodeFacts, nodeNetwork } from '../../api/index.ts';
 import { type KnownPartition, readCommittedRange } from '../../scan/index.ts';
 
@@ -17,6 +17,8 @@ const FETCH_BYTES = 1024 * 1024;
 export interface LogSource {
   readonly network: ReadNetwork;
   readonly fetcher: Pick<Fetcher, 'read'>;
+  /** Throws RecordsError at a damaged batch of the leader. */
+  readonly checksCrc?: boolean;
 }
 
 /** Reads with the permissions of the node. */
@@ -36,7 +38,7 @@ export interface LogPiece {
  * new leader may not yet know what is committed.
  */
 export async function* logRecords(
-  { network, fetcher }: LogSource,
+  { network, fetcher, checksCrc = false }: LogSource,
   own: KnownPartition,
   from: number,
   to: number,
@@ -45,6 +47,8 @@ export async function* logRecords(
   let next = from;
   function* piecesOf(batches: Buffer): Generator<LogPiece, void> {
     for (const at of iterateBatches(batches)) {
+      if (checksCrc && batchHeader.crc(batches, at) !== batchHeader.computeCrc(batches, at))
+        throw new RecordsError('corrupt', 'the CRC of the batch is wrong');
       const records = eachRecord(batchRecords(batches, at, next, to));
       next = Math.min(to, Math.max(next, batchHeader.lastOffset(batches, at) + 1));
       yield { records, isAppendTime: batchHeader.isLogAppendTime(batches, at), next };
