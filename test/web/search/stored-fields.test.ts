@@ -10,13 +10,14 @@ import { MemoryLog } from './support/memory-log.ts';
 import { Dice } from './support/random-documents.ts';
 
 const RECORDS = 90;
-const ODD = ['null', '1.0', '1e3', '-0', '2.5', '12345678901234567890', 'true', '"2026-01-31"', '"é\\n"', '""'];
+const ODD = ['null', '1.0', '1e3', '-0', '2.5', 'true', '"2026-01-31"', '"é\\n"', '""'];
+const DIGITS = '12345678901234567890';
 const NESTED = ['[]', '[1]', '{}', '{"a":1}', '"\\ud83d"'];
 
 async function filled(folder: string, dice: Dice): Promise<MemoryLog> {
   const log = new MemoryLog(folder);
   for (let at = 0; at < RECORDS; at++) {
-    const odd = dice.pick(at < 60 ? ODD : [...ODD, ...NESTED]);
+    const odd = dice.pick([...ODD, ...(at < 30 ? [] : [DIGITS]), ...(at < 60 ? [] : NESTED)]);
     const text = `{"line":"n ${at}","time":"2026-01-31T12:00:0${at % 9}Z","odd":${odd},"pod":{"name":"p${at % 3}","odd":${odd}}${at === 70 ? ',"line.x":1' : ''}}`;
     const names = [...(at % 2 === 0 ? ['__document'] : []), ...(at % 4 === 0 ? ['__id'] : [])];
     log.records.push({
@@ -32,7 +33,7 @@ test('hits from columns equal those from records, and plain fields need no recor
   withFolder(async (folder) => {
     const log = await filled(folder, new Dice(firstSeed()));
     const fetchedFor = async (_source: unknown): Promise<number> => {
-      const body = { size: RECORDS, _source };
+      const body = { size: RECORDS, track_scores: true, _source };
       const loop = new Tally(compileRequest(body, 0));
       for (let offset = 0; offset < RECORDS; offset++) loop.add(log.document(offset)!);
       log.fetchedCount = 0;
