@@ -77,6 +77,22 @@ suite('logs and files obey the rules of producers', () => {
     return Number((await administer('/_sql', { query: sql })).rows[0].value);
   }
 
+  test('a user who may only write learns of known ids, and one who may only describe changes and learns nothing', async () => {
+    const line = '{"create":{"_id":"a"}}\n{"n":1}\n';
+    const acl = { principal: 'writer', operation: 'Describe', resourceType: 'Topic', patternType: 'Literal' };
+    await administer('/_api/access/acls', { ...acl, resourceName: 'closed' });
+    await ask('admin', '/closed/_bulk', '{"index":{}}\n{}\n');
+    assert.equal((await ask('writer', '/closed/_bulk', line)).status, 403);
+    const query = "select value from chronik.settings where name = 'closed' and setting = 'document.ids'";
+    assert.notEqual((await administer('/_sql', { query })).rows[0]?.value, 'true');
+    await ask('admin', '/closed/_bulk', line);
+    assert.equal((await ask('writer', '/closed/_bulk', line)).status, 403);
+    for (const expected of [201, 409])
+      assert.match((await ask('creator', '/app-ids/_bulk', line)).text, new RegExp(`"status":${expected}`));
+    assert.equal((await ask('creator', '/app-ids/_count')).status, 403);
+    assert.equal((await administer('/app-ids/_count')).count, 1);
+  });
+
   test('a user who may not create a topic sets no retention for it, whichever part comes last', async () => {
     await install('writer', {
       '/_component_template/part': { template: named('first') },
