@@ -34,6 +34,7 @@ export function setupAnswers(sources: {
     },
     documentIds: (topic) => documentIdsOf(metadata.topic(topic)?.configs ?? new Map()),
     async useDocumentIds(topic) {
+      if (metadata.topic(topic)?.internal !== false) return null;
       const options = { validateOnly: false, basis: new Map([[DOCUMENT_IDS, null]]) };
       await sources.controller.alterConfigs(ResourceType.Topic, topic, new Map([[DOCUMENT_IDS, 'true']]), options);
       return null;

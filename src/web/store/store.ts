@@ -19,6 +19,8 @@ const FOLLOW_MS = 400;
 const POLL_INTERVAL_MS = 5_000;
 /** After a query, the index of its topic follows more closely for this long. */
 const QUERIED_MS = 120_000;
+/** Pause between two looks for parts whose records are not marked yet. */
+const MARKING_MS = 1_500;
 /** The memory for tables of keys, on a node that has enough. */
 const MARKS_BYTES = 512 * 2 ** 20;
 
@@ -54,7 +56,7 @@ export class Store {
   #states: readonly PartitionState[] = [];
   readonly #indexer: StoreThread<object> | undefined;
   #timer: NodeJS.Timeout | undefined;
-  #isMarking = false;
+  #nextMarkingMs = 0;
   #isClosed = false;
 
   constructor(host: WebHost, partRows = ROWS_MAX) {
@@ -191,8 +193,8 @@ export class Store {
 
   /** Has the superseded records of new parts marked, so that queries need to read only the newest keys. */
   async #mark(): Promise<void> {
-    if (this.#isMarking) return;
-    this.#isMarking = true;
+    if (performance.now() < this.#nextMarkingMs) return;
+    this.#nextMarkingMs = Number.POSITIVE_INFINITY;
     try {
       const withKeys = new Set(this.#states.flatMap(({ topicId, hasKeys }) => (hasKeys ? topicId : [])));
       if (withKeys.size === 0 && namesIn(join(this.#setup!.folder, MARKS_FOLDER)).length === 0) return;
@@ -210,7 +212,7 @@ export class Store {
     } catch (error) {
       this.#host.logger.debug({ err: error }, 'the marks of superseded records do not advance');
     } finally {
-      this.#isMarking = false;
+      this.#nextMarkingMs = performance.now() + MARKING_MS;
     }
   }
 

@@ -11,7 +11,7 @@ import { json, TestStore } from './support/test-store.ts';
 
 let store: TestStore;
 before(async () => {
-  store = await TestStore.start();
+  store = await TestStore.start(() => ({ 'log.cleaner.backoff.ms': 50 }));
 });
 after(() => store[Symbol.asyncDispose]());
 
@@ -141,6 +141,19 @@ test('an id counts once after partitions are added, records are deleted, and its
   assert.deepEqual(await values('moved'), [1]);
   await deleteRecordsBefore(store.kafka, [{ topic: 'moved', partition: 0, before: 0, after: 1, records: 1 }]);
   assert.deepEqual(await statuses('moved', [create('id-1', 3)]), [201]);
+});
+
+test('an id is free again when compaction has removed its document', async () => {
+  const settings = { 'cleanup.policy': 'compact', 'segment.ms': 1, 'min.cleanable.dirty.ratio': 0 };
+  await store.create('erased', 1, settings);
+  for (const status of [201, 409])
+    assert.deepEqual(await statuses('erased', [create('a', 1), create('b', 2)]), [status, status]);
+  await store.send('erased', [{ key: Buffer.from('a'), value: null }]);
+  await eventually(async () => {
+    await store.send('erased', [{ key: Buffer.from('other'), value: null }]);
+    return (await store.ask('/erased/_doc/a')).found === false;
+  }, 'a compaction');
+  assert.deepEqual(await statuses('erased', [create('a', 3), create('b', 4)]), [201, 409]);
 });
 
 test('the store marks records without a query, and damaged marks are made again', async () => {

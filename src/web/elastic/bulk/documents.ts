@@ -66,7 +66,7 @@ export class Documents {
 
   async #addWaiting(delivery: Delivery, waiting: readonly Waiting[]): Promise<void> {
     if (waiting.length === 0) return;
-    const ids = waiting.flatMap(({ day, id }) => (id === undefined ? [] : [[day, id] as const]));
+    const ids = waiting.flatMap(({ day, id, mustBeNew }) => (id === undefined ? [] : { day, id, mustBeNew }));
     const areRepeated = (await repeatedIds(this.#services, delivery.topic, ids)).values();
     const steps = new LongSteps();
     for (const { placed, record, id, mustBeNew } of waiting) {

@@ -20,7 +20,7 @@ export async function repeatedIds(
   ids: readonly DocumentId[],
 ): Promise<boolean[]> {
   const seen = new Set<string>();
-  const areRepeated = ids.map(([day, id]) => seen.size === seen.add(`${day} ${id}`).size);
+  const areRepeated = ids.map(({ day, id }) => seen.size === seen.add(`${day} ${id}`).size);
   const late = services.host.shared.get(lateTopics);
   if (late.has(topic)) return areRepeated;
   const lookUp = storedIds(services, topic, ids).catch((error: unknown) => {

@@ -23,6 +23,12 @@ export interface Progress {
   firstWinner: number;
 }
 
+export interface KnownRecord {
+  readonly position: number;
+  readonly partition: number;
+  readonly offset: number;
+}
+
 /** One of `count` equal shares of all keys. `count` is a power of two. */
 export interface Share {
   readonly index: number;
@@ -98,19 +104,18 @@ export class KeyTable implements Judge {
     this.mergeInMemory();
   }
 
-  /** The positions of the entries whose keys have a record. Each entry has its position as its offset. */
-  knownAmong(entries: Entries): number[] {
+  /** The newest records of the keys of some entries, each of which has its position as its offset. */
+  recordsOf(entries: Entries): KnownRecord[] {
     const wanted = entries.sorted();
     const known = this.#matching(wanted).thinOut(this.starts);
-    const positions: number[] = [];
+    const found: KnownRecord[] = [];
     for (let at = 0, first = 0; at < wanted.count; at++) {
       first = known.firstFrom(wanted.prefixAt(at), first);
-      let own = first;
-      while (own < known.count && known.prefixAt(own) === wanted.prefixAt(at) && !known.hasKeyOf(own, wanted, at))
-        own++;
-      if (own < known.count && known.hasKeyOf(own, wanted, at)) positions.push(wanted.offsetAt(at));
+      for (let own = first; own < known.count && known.prefixAt(own) === wanted.prefixAt(at); own++)
+        if (known.hasKeyOf(own, wanted, at))
+          found.push({ position: wanted.offsetAt(at), partition: known.partitionAt(own), offset: known.offsetAt(own) });
     }
-    return positions;
+    return found;
   }
 
   /** Merges runs in memory of similar sizes, or all of them. */

@@ -73,11 +73,11 @@ async function use<Result>(topic: MarkedTopic, work: (own: TopicMarks) => Promis
 
 function freeMemory(): void {
   let bytes = loaded.values().reduce((sum, { memoryBytes }) => sum + memoryBytes, 0);
-  for (const [name, { uses, usedMs, memoryBytes }] of loaded) {
+  for (const [name, { uses, usedMs, memoryBytes, isSaved }] of loaded) {
     const isInTheWay = bytes > tools.bytesMax && memoryBytes > 0;
     if (uses > 0 || !(isInTheWay || performance.now() - usedMs > IDLE_MS)) continue;
     loaded.delete(name);
-    followed.delete(name);
+    if (!isSaved) followed.delete(name);
     bytes -= memoryBytes;
   }
 }

@@ -44,7 +44,12 @@ export interface MarksRequest extends MarkedTopic {
 }
 
 /** An id is unique among the documents with the same day in their index name. */
-export type DocumentId = readonly [day: string, id: string];
+export interface DocumentId {
+  readonly day: string;
+  readonly id: string;
+  /** Its document is refused if the id is known. */
+  readonly mustBeNew: boolean;
+}
 
 export interface MarksMethods {
   marks(request: MarksRequest): Promise<Marks>;

@@ -8,7 +8,7 @@ import { epochAt } from '../parts/names.ts';
 import { DamagedStoreError } from '../parts/part-file.ts';
 import { SCHEMAS_MAX } from '../parts/part-list.ts';
 import { type InvalidFile, type StoredPartition, type UsablePart, usableParts } from '../parts/usable-parts.ts';
-import type { KeyTable, Progress } from './key-table.ts';
+import type { KeyTable, KnownRecord, Progress } from './key-table.ts';
 import type { MarkedTopic, MarksRequest } from './messages.ts';
 import { addIds, addKeys, addPart } from './record-keys.ts';
 
@@ -16,6 +16,8 @@ import { addIds, addKeys, addPart } from './record-keys.ts';
 const BATCH_RECORDS = 2 ** 18;
 /** `readParts` ends after this many offsets, so that other topics and requests get a turn. */
 const FOLLOWED_OFFSETS = 2 ** 19;
+/** Records this close to each other are read together. */
+const NEAR_OFFSETS = 1_000;
 
 export interface ReaderTools extends LogSource {
   /** That of the topic, for this reader alone. */
@@ -130,6 +132,29 @@ export class TableReader {
     return left <= 0;
   }
 
+  /** Those of the records that the log no longer has. */
+  async compactedAmong(records: readonly KnownRecord[]): Promise<KnownRecord[]> {
+    const lost: KnownRecord[] = [];
+    for (const [partition, own] of Map.groupBy(records, (each) => each.partition)) {
+      if (this.#stored.get(partition)?.isCompacted === false) continue;
+      const missing = new Set(own.map(({ offset }) => offset));
+      const offsets = Float64Array.from(missing).sort();
+      for (let first = 0, last = 0; first < offsets.length; first = ++last) {
+        while (offsets[last + 1]! - offsets[last]! <= NEAR_OFFSETS) last++;
+        for await (const piece of this.#logRecords(partition, offsets[first]!, offsets[last]! + 1))
+          for (const { offset } of piece.records) missing.delete(offset);
+      }
+      for (const each of own) if (missing.has(each.offset)) lost.push(each);
+    }
+    return lost;
+  }
+
+  #logRecords(partition: number, from: number, to: number): AsyncGenerator<LogPiece, void> {
+    const { topic, topicId, source } = this.#request!;
+    const flushedOffset = source.flushedOffsets?.[partition] ?? -1;
+    return logRecords(this.#tools, { topic, topicId, partition, dataDir: source.dataDir, flushedOffset }, from, to);
+  }
+
   async #settling(table: KeyTable, onBatch: OnBatch, work: () => Promise<void>): Promise<void> {
     const reached = (): number => table.progress.reduce((sum, { first, next }) => sum + next - first, 0);
     const before = reached();
@@ -180,17 +205,13 @@ export class TableReader {
   }
 
   async #readLog(table: KeyTable, { partition }: ScanRange, to: number, onBatch: OnBatch): Promise<void> {
-    const { topic, topicId, source } = this.#request!;
     const progress = table.progress[partition]!;
-    if (progress.next >= to) return;
-    const flushedOffset = source.flushedOffsets?.[partition] ?? -1;
-    const own = { topic, topicId, partition, dataDir: source.dataDir, flushedOffset };
-    for await (const { records, next } of logRecords(this.#tools, own, progress.next, to)) {
+    for await (const { records, next } of this.#logRecords(partition, progress.next, to)) {
       await this.#add(table, partition, records);
       await this.#reach(table, partition, next, onBatch);
     }
     if (progress.next < to)
-      throw new KafkaError(ErrorCode.OFFSET_NOT_AVAILABLE, 'its leader is new', `${topic}-${partition}`);
+      throw new KafkaError(ErrorCode.OFFSET_NOT_AVAILABLE, 'its leader is new', `${this.topic}-${partition}`);
   }
 
   /** The committed records behind an open transaction. They are read again until it has ended. */

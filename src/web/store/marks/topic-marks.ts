@@ -3,7 +3,7 @@ import { HttpError, isMissingPath, isSystemError, Limiter } from '../../../base/
 import type { ScanRange } from '../../scan/index.ts';
 import { DamagedStoreError } from '../parts/part-file.ts';
 import { Entries, hashOf } from './entries.ts';
-import { KeyTable } from './key-table.ts';
+import { KeyTable, type KnownRecord } from './key-table.ts';
 import type { DocumentId, Marks, MarksRequest } from './messages.ts';
 import type { TableFolder } from './table-folder.ts';
 import { InexactError, type TableReader } from './table-reader.ts';
@@ -82,21 +82,28 @@ export class TopicMarks {
   }
 
   /** The positions of the ids that have a record; none if the topic has too many to keep a table. */
-  known(ids: readonly DocumentId[], reader: TableReader): Promise<number[]> {
+  async known(ids: readonly DocumentId[], reader: TableReader): Promise<number[]> {
+    const found = await this.#recordsOf(ids, reader);
+    // A document that is refused for a record that compaction has removed would be lost.
+    const lost = new Set(await reader.compactedAmong(found.filter(({ position }) => ids[position]!.mustBeNew)));
+    return found.flatMap((each) => (lost.has(each) ? [] : each.position));
+  }
+
+  #recordsOf(ids: readonly DocumentId[], reader: TableReader): Promise<KnownRecord[]> {
     return this.#turns.run(async () => {
-      let positions: number[] = [];
+      let found: KnownRecord[] = [];
       await this.#advance(reader, async (table) => {
         await reader.read(table, this.#onBatch);
         const [entries, lanes] = [new Entries(ids.length), new Int32Array(3)];
-        for (const [at, texts] of ids.entries()) {
-          const [day, id] = texts.map((text) => Buffer.from(text)) as [Buffer, Buffer];
+        for (const [at, own] of ids.entries()) {
+          const [day, id] = [Buffer.from(own.day), Buffer.from(own.id)];
           hashOf(table.seeds, day, 0, day.length, lanes);
           hashOf(lanes, id, 0, id.length, lanes);
           entries.add(lanes, 0, at, 0, false);
         }
-        positions = table.knownAmong(entries);
+        found = table.recordsOf(entries);
       });
-      return positions;
+      return found;
     });
   }
 
