@@ -153,6 +153,7 @@ test('an id is free again when compaction has removed its document', async () =>
     await store.send('erased', [{ key: Buffer.from('other'), value: null }]);
     return (await store.ask('/erased/_doc/a')).found === false;
   }, 'a compaction');
+  assert.deepEqual((await store.ask('/erased/_doc/b'))._source, { v: 2 });
   assert.deepEqual(await statuses('erased', [create('a', 3), create('b', 4)]), [201, 409]);
 });
 

@@ -267,7 +267,9 @@ export class RunningSearch {
       // The ranges have to include all records that have superseded others.
       stored = (await this.#pool?.partitionsOf(topic, this.#topics.get(topic))) ?? [];
     }
-    const request = this.#requests.getOrInsertComputed(own.analyzer, () => compileTask(own));
+    // Given ids can be at any offset.
+    const variant = own.types?.hasIds === true ? `${own.analyzer} with ids` : own.analyzer;
+    const request = this.#requests.getOrInsertComputed(variant, () => compileTask(own));
     const ranges =
       this.#ranges?.get(topic) ?? rangesAt(this.pit, topic, await this.#readableRanges(topic, request, stored));
     const target = { topic, topicId: this.#topics.get(topic)!, analyzer: own.analyzer, partitions: stored, task: own };
