@@ -25,6 +25,8 @@ export class PartReader {
   readonly topic: string;
   /** In the order of the ranges, and of their offsets. */
   readonly parts: readonly UsablePart[];
+  /** Evicted parts, which can only be described. */
+  readonly outlines: readonly UsablePart[];
   readonly covered: ScanRange[] = [];
   readonly #read: Read;
   readonly #onInvalid: PartTools['onInvalid'];
@@ -35,7 +37,8 @@ export class PartReader {
 
   constructor(read: Read, parts: readonly UsablePart[], onInvalid: PartTools['onInvalid']) {
     this.topic = read.topic;
-    this.parts = parts;
+    this.parts = parts.filter(({ summary }) => summary.isOutline !== true);
+    this.outlines = parts.filter(({ summary }) => summary.isOutline);
     this.#read = read;
     this.#onInvalid = onInvalid;
   }

@@ -43,7 +43,8 @@ export async function runCollector<Task, Result>(
     const collector = await make(task, tools);
     let stage: 'parts' | 'rest' | 'finish' = 'parts';
     try {
-      const usable = usesParts && collector.addParts ? await usableParts(read.partitions, read.ranges, partTools) : [];
+      const usable =
+        usesParts && collector.addParts ? await usableParts(read.partitions, read.ranges, partTools, true) : [];
       const parts = usable.filter(
         ({ path, summary: { analyzer } }) => !damaged.has(path) && analyzer === (read.analyzer ?? analyzer),
       );

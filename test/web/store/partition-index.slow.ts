@@ -373,3 +373,23 @@ test("a follower copies the leader's parts without reading the log, and builds w
   await follow();
   assert.deepEqual(await own.found(), [1_100, 0]);
 });
+
+test('an evicted part is scanned only by searches whose times it can have', async (t) => {
+  const { log, index, found } = await indexed(t);
+  index.delete();
+  log.records.length = 0;
+  const at = (day: number) => `2026-03-${10 + day}T00:00:00.0005Z`;
+  log.append([1, 2, 3, 4, 5, 6].map((day) => ({ '@timestamp': at(day), at: at(day), text: 'word' })));
+  const small = log.open(3);
+  await log.catchUp(small);
+  small.evictOldest();
+  for (const name of ['@timestamp', 'at']) {
+    const within = (range: object) =>
+      found({ bool: { must: { match: { text: 'word' } }, filter: { range: { [name]: range } } } });
+    assert.deepEqual(await within({ gte: at(4) }), [3, 0]);
+    assert.deepEqual(await within({ lt: at(0) }), [0, 0]);
+    assert.deepEqual(await within({ gte: at(3) }), [3, 3]);
+    assert.deepEqual(await within({ lte: at(1) }), [0, 3]);
+    assert.deepEqual(await found({ bool: { must_not: { range: { [name]: { gte: at(4) } } } } }), [0, 3]);
+  }
+});

@@ -17,6 +17,7 @@ import { possibleRows } from '../query/clause.ts';
 import { RawCheck } from '../query/raw-check.ts';
 import { compileTask, type SearchRequest } from '../request/search-request.ts';
 import type { SearchTask } from '../request/task.ts';
+import { isOutside } from '../table/bounds.ts';
 import type { Rows } from '../table/rows.ts';
 import { GapError, type Table } from '../table/table.ts';
 import { threadTables } from '../table/table-cache.ts';
@@ -71,13 +72,15 @@ class SearchCollector implements Collector<Findings> {
     const { isDescending, bestIn } = this.#request.sort.keys[0]!;
     // Parts without a bound can hold anything, and come first.
     const sign = isDescending ? -1 : 1;
-    const ranked = reader.parts.map((part) => ({
+    const ranked = [...reader.parts, ...reader.outlines].map((part) => ({
       part,
       best: (this.#request.size > 0 ? bestIn?.(reader.describe(part)) : undefined) ?? -sign * Number.MAX_VALUE,
     }));
     for (const { part, best } of ranked.sort((a, b) => sign * (a.best - b.best))) {
       if (part.summary.rowCount === 0 || this.#hasEnough(best)) reader.covered.push(part);
-      else await tables.read(reader, part, (table, range) => this.#search(table, range, part.isExact));
+      else if (part.summary.isOutline !== true)
+        await tables.read(reader, part, (table, range) => this.#search(table, range, part.isExact));
+      else if (isOutside(this.#request.clause.prefilter, reader.describe(part))) reader.covered.push(part);
     }
   }
 

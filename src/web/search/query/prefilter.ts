@@ -2,6 +2,7 @@ import type { ScanRange } from '../../scan/index.ts';
 import type { Phrase, TermPattern } from '../../store/index.ts';
 import { isStopWord } from '../../values/index.ts';
 import type { Place } from '../document/document.ts';
+import type { Field } from '../document/field.ts';
 
 /**
  * A necessary condition for a match that can be checked without decoding: in the index, or in a batch's raw bytes. A
@@ -25,7 +26,14 @@ export type Prefilter =
   | { readonly kind: 'atLeast'; readonly min: number; readonly of: readonly Prefilter[] }
   | { readonly kind: 'not'; readonly of: Prefilter }
   /** A superset of the matches. */
-  | { readonly kind: 'maybe'; readonly of: Prefilter };
+  | { readonly kind: 'maybe'; readonly of: Prefilter; readonly range?: ValueRange };
+
+/** Each match has a value of the field from `min` to `max`, as a number or as a time in milliseconds. */
+interface ValueRange {
+  readonly field: Field;
+  readonly min: number;
+  readonly max: number;
+}
 
 /** One leaf of the field has the phrase. */
 export interface WordsPrefilter extends Phrase {

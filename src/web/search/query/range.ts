@@ -10,7 +10,7 @@ import type { LeafTest } from '../table/vector.ts';
 import { type DateStyle, noDate } from '../time/date-style.ts';
 import { type Clause, leafClause } from './clause.ts';
 import type { QueryContext } from './context.ts';
-import { type Bounds, UNKNOWN } from './prefilter.ts';
+import { ALL, type Bounds, UNKNOWN } from './prefilter.ts';
 import { addressClause } from './whole-values.ts';
 
 export interface RangeLimit {
@@ -61,7 +61,10 @@ export function rangeClause(given: Field, options: RangeOptions, { fields }: Que
   };
   const numbers = intervalOf(min, max, ({ number, timeMs }) => (number === undefined ? timeMs : Number(number)));
   const times = field.isKeyword ? undefined : intervalOf(min, max, ({ timeMs }) => timeMs);
-  return leafClause(field, { matches: isMatch, numbers, times }, UNKNOWN);
+  const clause = leafClause(field, { matches: isMatch, numbers, times }, UNKNOWN);
+  if (numbers === undefined || times === undefined) return clause;
+  const range = { field, min: Math.min(numbers[0], times[0]), max: Math.max(numbers[1], times[1]) };
+  return { ...clause, prefilter: { kind: 'maybe', of: ALL, range } };
 }
 
 /** Undefined unless all limits are addresses. An open end stays within the version of the other. */

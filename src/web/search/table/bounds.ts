@@ -1,5 +1,6 @@
 import { type Chunk, type Description, type Shape, shapeAt } from '../../store/index.ts';
-import { type Field, OWN_EVENT_TIME } from '../document/field.ts';
+import { type Field, findField, OWN_EVENT_TIME } from '../document/field.ts';
+import { boundsOf, type Prefilter } from '../query/prefilter.ts';
 
 /**
  * A number that no value of a field in a part is above, or below. Times are in milliseconds. Undefined unless the
@@ -29,4 +30,16 @@ export function extremeOf({ shape }: Description, field: Field, isLargest: boole
     extremes.push(ofPlace('timestamp'));
   if (extremes.length === 0 || extremes.includes(undefined)) return undefined;
   return (isLargest ? Math.max : Math.min)(...(extremes as number[]));
+}
+
+/** Whether the bounds of a part show that it has no match, and no record that a search would have to report. */
+export function isOutside(prefilter: Prefilter, description: Description): boolean {
+  if (description.undecoded.value !== undefined) return false;
+  const conjuncts = prefilter.kind === 'and' ? prefilter.of : [prefilter];
+  const ranges = conjuncts.flatMap((each) => (each.kind === 'maybe' && each.range) || []);
+  return [{ field: findField('timestamp'), ...boundsOf(prefilter, 'timestamp') }, ...ranges].some(
+    ({ field, min, max }) =>
+      (extremeOf(description, field, true) ?? Infinity) < min ||
+      (extremeOf(description, field, false) ?? -Infinity) > max,
+  );
 }

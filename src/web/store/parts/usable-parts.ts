@@ -40,19 +40,19 @@ export interface PartTools {
   readonly onInvalid: (file: InvalidFile) => void;
 }
 
-/** The parts that hold what a scan of these ranges would find, in the order of the ranges. Or the outlines that describe it. */
+/** The parts that hold what a scan of these ranges would find, in the order of the ranges. */
 export async function usableParts(
   partitions: readonly StoredPartition[],
   ranges: readonly ScanRange[],
   { fingerprintOf, onInvalid }: PartTools,
-  wanted: 'parts' | 'outlines' = 'parts',
+  withOutlines = false,
 ): Promise<UsablePart[]> {
   const byNumber = new Map(partitions.map((each) => [each.partition, each]));
   const found: UsablePart[] = [];
   const steps = new LongSteps();
   for (const range of ranges)
     for (const part of partsFor(byNumber.get(range.partition), range, onInvalid)) {
-      if ((part.summary.isOutline === true) === (wanted === 'outlines')) found.push(part);
+      if (withOutlines || part.summary.isOutline !== true) found.push(part);
       if (steps.isOver) await steps.next();
     }
   const keys = new Set(found.flatMap(({ summary }) => summary.schemas.map(([key]) => key)));
