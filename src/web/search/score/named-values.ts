@@ -1,4 +1,4 @@
-import { type Frequencies, firstNumbers } from '../../store/index.ts';
+import { type Frequencies, firstNumbers, newTextSet, type TextSet, textsInSet } from '../../store/index.ts';
 import { compareTexts, VALUE_MARK } from '../../values/index.ts';
 import { NO_ROWS, type Rows, unionOf } from '../table/rows.ts';
 import type { Table } from '../table/table.ts';
@@ -89,20 +89,9 @@ export class NamedValues {
       .map(([term, own]) => {
         const columns = own.map(({ vector, found }) => ({ ...vector.rowsByText, ...found }));
         if (spare.length < rowCount) spare = new Float64Array(rowCount);
-        const touched: number[] = [];
-        for (const { sorted, ends, texts, counts } of columns)
-          for (let index = 0; index < texts.length; index++) {
-            const text = texts[index]!;
-            for (
-              let at = ends === undefined ? text : text && ends[text - 1]!, end = ends?.[text] ?? text + 1;
-              at < end;
-              at++
-            ) {
-              if (spare[sorted[at]!] === 0) touched.push(sorted[at]!);
-              spare[sorted[at]!]! += counts === undefined ? 1 : counts[index]!;
-            }
-          }
-        const rows = new Int32Array(touched).sort();
+        const touched = newTextSet(rowCount);
+        for (const column of columns) addCounts(spare, touched, column);
+        const rows = textsInSet(touched);
         const counts = new Float64Array(rows.length);
         for (let at = 0; at < rows.length; at++) {
           counts[at] = spare[rows[at]!]!;
@@ -115,4 +104,17 @@ export class NamedValues {
 
 function addLengths(sums: Int32Array, owners: Int32Array, texts: Int32Array, lengths: Uint8Array | Int32Array): void {
   for (let at = 0; at < owners.length; at++) sums[owners[at]!]! += lengths[texts[at]!]!;
+}
+
+function addCounts(sums: Float64Array, touched: TextSet, { sorted, ends, texts, counts }: Vector['rowsByText'] & Frequencies): void {
+  for (let index = 0; index < texts.length; index++) {
+    const text = texts[index]!;
+    const count = counts === undefined ? 1 : counts[index]!;
+    const end = ends === undefined ? text + 1 : ends[text]!;
+    for (let at = ends === undefined || text === 0 ? text : ends[text - 1]!; at < end; at++) {
+      const row = sorted[at]!;
+      sums[row]! += count;
+      touched[row >> 5]! |= 1 << row;
+    }
+  }
 }

@@ -267,19 +267,23 @@ export class Vector {
     return this.kind === 'bytes' ? Buffer.from(value as string, 'base64') : value;
   }
 
-  /** The positions of all values of these rows, and the row of each. */
+  /** The positions of all values of these rows, and the row of each. The caller must not change them. */
   valuesIn(rows: Rows): { readonly positions: Int32Array; readonly owners: Int32Array } {
-    return this.#isOneForEachRow ? { positions: rows, owners: rows } : spread(rows, this.#places.starts);
+    if (this.#isOneForEachRow) return { positions: rows, owners: rows };
+    const { starts } = this.#places;
+    if (!isRun(rows)) return spread(rows, starts);
+    const [from, to] = [starts[rows[0]!]!, starts[rows[0]! + rows.length]!];
+    return { positions: firstNumbers(to).subarray(from), owners: this.#places.owners.subarray(from, to) };
   }
 
   /** The rows that have a matching value. `prefilter` is that of the test. */
   select(test: LeafTest, rows: Rows, prefilter: Prefilter = UNKNOWN): Rows {
     if (rows.length === 0 || this.count === 0) return NO_ROWS;
     const { times, kind } = this;
-    if (test.isAlwaysTrue === true && prefilter === UNKNOWN)
-      return this.#isOneForEachRow || this.path.includes(null)
-        ? distinct(this.valuesIn(rows).owners, rows)
-        : intersection(rows, this.#places.owners);
+    if (test.isAlwaysTrue === true && prefilter === UNKNOWN) {
+      const { owners } = this.valuesIn(rows);
+      return this.path.includes(null) ? distinct(owners.slice()) : owners;
+    }
     if (times !== undefined && test.times !== undefined) {
       const inside = times.#within(test.times, () => false, rows);
       // In the first and the last millisecond, the finer digits of the text decide.
