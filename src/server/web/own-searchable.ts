@@ -1,3 +1,4 @@
+import { timeFieldsOf } from '../../config/index.ts';
 import type { MetadataView } from '../../metadata/index.ts';
 import type { SearchablePartition } from '../../web/api/index.ts';
 import type { ClusterQuestions } from './cluster-questions.ts';
@@ -28,5 +29,7 @@ export async function ownSearchable(
       ? { ...each, readable: leader.readable }
       : { ...each, isExact: false, isCompacted: true };
   };
-  return Promise.all(own.map(withLeader));
+  const all = await Promise.all(own.map(withLeader));
+  const configs = topic === null ? undefined : metadata.topic(topic)?.configs;
+  return configs === undefined ? all : all.map((each) => ({ ...each, timeFields: timeFieldsOf(configs) }));
 }

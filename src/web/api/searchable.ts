@@ -1,6 +1,6 @@
 import { globSync } from 'node:fs';
 import { join } from 'node:path';
-import type { AnalyzerName } from '../../config/index.ts';
+import type { AnalyzerName, TimeFields } from '../../config/index.ts';
 
 /** The folder of a node's index files. */
 export function indexFolder(dataDir: string): string {
@@ -36,6 +36,8 @@ export interface SearchablePartition {
   readonly leaderId?: number;
   /** The setting `document.ids`. */
   readonly hasIds?: boolean;
+  /** The setting `time.fields`. Only in the answer for one topic, where it saves a query further questions. */
+  readonly timeFields?: TimeFields;
   /** The offsets that consumers can read, if the leader has told them and no transaction is open. Saves ListOffsets. */
   readonly readable?: { readonly from: number; readonly to: number } | undefined;
 }

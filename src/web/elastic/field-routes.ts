@@ -59,15 +59,17 @@ export function fieldRoutes(app: FastifyInstance, engine: SearchEngine): void {
 
 function capabilitiesOf(mappings: ReadonlyMap<string, Mapping>, names: readonly string[]): object {
   const patterns = names.map((name) => shortNamePattern(name, false));
+  /** Undefined if no pattern matches. Most topics have the same fields. */
+  const shownNames = new Map<string, string | undefined>();
+  const shortOf = (full: string): string | undefined =>
+    patterns.some((matches) => matches(full)) ? full.replace(/^value\./, '') : undefined;
   const all = [...mappings].flatMap(([topic, mapping]) =>
     typesIn(mapping, '').flatMap(([full, type]) => {
-      if (!patterns.some((matches) => matches(full))) return [];
+      const short = shownNames.getOrInsertComputed(full, shortOf);
+      if (short === undefined) return [];
       // A field of the value is given under the name that it was asked for.
-      const short = full.replace(/^value\./, '');
       const isShort = names.includes(short) && !Object.hasOwn(mapping.properties ?? {}, short);
-      return isShort || names.every((name) => name !== short) || short === full
-        ? [{ name: isShort ? short : full, type, topic }]
-        : [];
+      return isShort || !names.includes(short) || short === full ? [{ name: isShort ? short : full, type, topic }] : [];
     }),
   );
   const fields = Array.from(

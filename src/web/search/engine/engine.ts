@@ -1,6 +1,7 @@
 import { memoryPlan } from '../../../config/index.ts';
 import { toJson } from '../../../decoding/index.ts';
 import { FairLimiter, type WebServices } from '../../api/index.ts';
+import { sharedSetups } from '../../ingest/index.ts';
 import type { ReadPool } from '../../read/index.ts';
 import { scanHints } from '../../scan/index.ts';
 import { warningsOf } from '../advice/query-warnings.ts';
@@ -61,9 +62,12 @@ export class SearchEngine {
     const request = compileRequest(body, nowMs, { aggregationBytesMax });
     // Most searches name one topic. Asking for its store beside its metadata saves a round trip.
     const stored = request.isCurrent ? undefined : this.pool?.partitionsOf(expression);
-    const chosen = await (pit === undefined
-      ? chosenTopics(services.kafka, expression, { ...choice, needsRead: true })
-      : sameTopics(services.kafka, pit.topics));
+    const [chosen, setups] = await Promise.all([
+      pit === undefined
+        ? chosenTopics(services.kafka, expression, { ...choice, needsRead: true })
+        : sameTopics(services.kafka, pit.topics),
+      services.host.shared.get(sharedSetups).current(),
+    ]);
     const topics = await withRecords(services.kafka, chosen);
     const running = new RunningSearch({
       services,
@@ -72,6 +76,7 @@ export class SearchEngine {
       partitionCounts: new Map(chosen.map(({ name, partitions }) => [name!, partitions.length])),
       described: topics,
       stored,
+      setups,
       request,
       pit,
       task: { body: toJson(body ?? {}), nowMs, aggregationBytesMax, collectsPlaces },

@@ -1,6 +1,7 @@
 import { Limiter, workerFile } from '../../../base/index.ts';
 import type { MetadataResponseTopic } from '../../../protocol/generated/metadata.ts';
 import type { WebServices } from '../../api/index.ts';
+import { type Setups, sharedSetups } from '../../ingest/index.ts';
 import { newestOffsets, type ReadPool, readWhole } from '../../read/index.ts';
 import { offsetCount } from '../../scan/index.ts';
 import { type FieldTypes, typeOf } from '../document/field-types.ts';
@@ -46,10 +47,11 @@ export async function mappingsOf(
   topics: readonly MetadataResponseTopic[],
   signal: AbortSignal,
 ): Promise<Map<string, Mapping>> {
+  const setups = await services.host.shared.get(sharedSetups).current();
   const limiter = new Limiter(TOPICS_AT_ONCE);
   const entryOf = async (topic: MetadataResponseTopic): Promise<[string, Mapping]> => {
     signal.throwIfAborted();
-    return [topic.name!, await mappingOf(pool, services, topic, signal)];
+    return [topic.name!, await mappingOf(pool, services, topic, setups, signal)];
   };
   return new Map(await Promise.all(topics.map((topic) => limiter.run(() => entryOf(topic)))));
 }
@@ -58,6 +60,7 @@ async function mappingOf(
   pool: ReadPool | undefined,
   services: WebServices,
   { name, topicId, partitions: { length } }: MetadataResponseTopic,
+  setups: Setups,
   signal: AbortSignal,
 ): Promise<Mapping> {
   const { kafka, host } = services;
@@ -77,7 +80,11 @@ async function mappingOf(
   for (const path of [...types.keys()].sort().slice(0, FIELDS_MAX))
     describe(mapping, JSON.parse(path), types.get(path)!);
   const analyzer = partitions[0]?.analyzer ?? (await host.ownNode.ask('analyzer', topic));
-  declareTypes(mapping.properties!['value'] ?? {}, '', await topicTypes(host, topic, analyzer));
+  declareTypes(
+    mapping.properties!['value'] ?? {},
+    '',
+    await topicTypes(host, topic, analyzer, { setups, stored: partitions[0] }),
+  );
   if (analyzer !== 'standard') nameAnalyzer(mapping, analyzer);
   return mapping;
 }
@@ -96,12 +103,16 @@ function nameAnalyzer(mapping: Mapping, analyzer: string): void {
   for (const each of Object.values(mapping.properties ?? {})) nameAnalyzer(each, analyzer);
 }
 
+type NamedType = readonly [name: string, type: string];
+
 /** The full names and types of all fields. */
-export function typesIn({ properties, fields }: Mapping, prefix: string): (readonly [name: string, type: string])[] {
-  return Object.entries({ ...properties, ...fields }).flatMap(([name, own]) => [
-    [prefix + name, own.type ?? 'object'] as const,
-    ...typesIn(own, `${prefix}${name}.`),
-  ]);
+export function typesIn({ properties, fields }: Mapping, prefix: string, found: NamedType[] = []): NamedType[] {
+  for (const named of [properties, fields])
+    for (const name in named) {
+      found.push([prefix + name, named[name]!.type ?? 'object']);
+      typesIn(named[name]!, `${prefix}${name}.`, found);
+    }
+  return found;
 }
 
 /** A field that is an object in some records is one in the mapping. */

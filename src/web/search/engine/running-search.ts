@@ -5,6 +5,7 @@ import { memoryPlan } from '../../../config/index.ts';
 import { unresolvedWarning } from '../../../decoding/index.ts';
 import type { MetadataResponseTopic } from '../../../protocol/generated/metadata.ts';
 import type { UserName, WebServices } from '../../api/index.ts';
+import type { Setups } from '../../ingest/index.ts';
 import {
   newestOffsets,
   type ReadPool,
@@ -94,6 +95,7 @@ export class RunningSearch {
   readonly #partitionCounts: ReadonlyMap<string, number>;
   readonly #described: ReadonlyMap<string | null, MetadataResponseTopic>;
   #stored: Promise<readonly StoredPartition[]> | undefined;
+  readonly #setups: Setups | undefined;
   readonly #failures = new Map<string, Failure>();
   readonly #task: SharedTask;
   readonly #ranges: ReadonlyMap<string, readonly ScanRange[]> | undefined;
@@ -120,6 +122,7 @@ export class RunningSearch {
     readonly described?: readonly MetadataResponseTopic[];
     /** The store of some topic, as it was when the request arrived. */
     readonly stored?: Promise<readonly StoredPartition[]> | undefined;
+    readonly setups?: Setups;
     readonly request: SearchRequest;
     readonly task: SharedTask;
     /** By topic: what to search, instead of all current records. */
@@ -142,6 +145,7 @@ export class RunningSearch {
     this.#ranges = options.ranges;
     this.#pinned = options.pinned ?? options.pit?.ranges;
     this.#stored = options.stored;
+    this.#setups = options.setups;
     if (!options.request.namesAnalyzer) this.#requests.set(options.request.analyzer.name, options.request);
     this.#described = new Map(options.described?.map((each) => [each.name, each]));
     this.#partitionCounts = options.partitionCounts;
@@ -261,7 +265,7 @@ export class RunningSearch {
 
   async #searchTopic(topic: string, signal: AbortSignal): Promise<void> {
     let stored = await this.#storeOf(topic);
-    let own = await topicTask(this.#services, this.#task, topic, stored[0]?.analyzer);
+    let own = await topicTask(this.#services, this.#task, topic, { setups: this.#setups, stored: stored[0] });
     if (this.request.isCurrent || own.types?.hasIds === true) {
       own = { ...own, marks: await this.#marks(topic, signal) };
       // The ranges have to include all records that have superseded others.

@@ -1,8 +1,7 @@
-import type { AnalyzerName } from '../../../config/index.ts';
 import { formerNames } from '../../../decoding/index.ts';
 import type { WebServices } from '../../api/index.ts';
 import type { SearchTask } from '../request/task.ts';
-import { topicTypes } from './topic-types.ts';
+import { type KnownFacts, topicTypes } from './topic-types.ts';
 
 /** The part of a task that is the same for all topics of a search. */
 export type SharedTask = Omit<SearchTask, 'topic' | 'analyzer'>;
@@ -12,11 +11,11 @@ export async function topicTask(
   { host, schemas }: WebServices,
   task: SharedTask,
   topic: string,
-  known?: AnalyzerName,
+  facts: KnownFacts = {},
 ): Promise<SearchTask> {
   const [analyzer, names] = await Promise.all([
-    known ?? host.ownNode.ask('analyzer', topic),
+    facts.stored?.analyzer ?? host.ownNode.ask('analyzer', topic),
     formerNames(schemas, topic),
   ]);
-  return { ...task, topic, analyzer, formerNames: names, types: await topicTypes(host, topic, analyzer) };
+  return { ...task, topic, analyzer, formerNames: names, types: await topicTypes(host, topic, analyzer, facts) };
 }

@@ -1,5 +1,5 @@
 import type { AnalyzerName, TimeFields } from '../../../config/index.ts';
-import type { WebHost } from '../../api/index.ts';
+import type { SearchablePartition, WebHost } from '../../api/index.ts';
 import { joinMappings, type Setups, sharedSetups, templatesOf } from '../../ingest/index.ts';
 import { declarations, type FieldTypes } from '../document/field-types.ts';
 
@@ -8,11 +8,23 @@ type Declared = Pick<FieldTypes, 'declared' | 'rules'> & { readonly times: TimeF
 /** By the templates and the mapping that a topic has. */
 const known = new WeakMap<Setups, Map<string, Declared>>();
 
+/** What a request has asked the server already. Each saves a question, which adds up over hundreds of topics. */
+export interface KnownFacts {
+  readonly setups?: Setups | undefined;
+  /** Any partition of the topic. */
+  readonly stored?: SearchablePartition | undefined;
+}
+
 /** What templates, the topic's own mapping and its settings say about its fields. */
-export async function topicTypes(host: WebHost, topic: string, analyzer: AnalyzerName): Promise<FieldTypes> {
+export async function topicTypes(
+  host: WebHost,
+  topic: string,
+  analyzer: AnalyzerName,
+  facts: KnownFacts = {},
+): Promise<FieldTypes> {
   const [{ declared, rules, units }, hasIds] = await Promise.all([
-    declaredOf(host, topic),
-    host.ownNode.ask('documentIds', topic),
+    declaredOf(host, topic, facts),
+    facts.stored?.hasIds ?? host.ownNode.ask('documentIds', topic),
   ]);
   return { declared, rules, units, hasIds: hasIds === true, isOfLogs: analyzer.startsWith('logs') };
 }
@@ -23,13 +35,17 @@ export async function topicTimeFields(host: WebHost, topic: string): Promise<Tim
   return [...new Map([...times, ...units])];
 }
 
-async function declaredOf(host: WebHost, topic: string): Promise<Declared & Pick<FieldTypes, 'units'>> {
+async function declaredOf(
+  host: WebHost,
+  topic: string,
+  facts: KnownFacts = {},
+): Promise<Declared & Pick<FieldTypes, 'units'>> {
   const [setups, units] = await Promise.all([
-    host.shared.get(sharedSetups).current(),
-    host.ownNode.ask('timeFields', topic),
+    facts.setups ?? host.shared.get(sharedSetups).current(),
+    facts.stored?.timeFields ?? host.ownNode.ask('timeFields', topic),
   ]);
-  const hasMappings = setups.all.some(({ kind }) => kind === 'mapping');
-  const [{ topicId = '' } = {}] = hasMappings ? await host.ownNode.ask('topicTimes', [topic]) : [];
+  const needsId = facts.stored === undefined && setups.all.some(({ kind }) => kind === 'mapping');
+  const [{ topicId = '' } = {}] = needsId ? await host.ownNode.ask('topicTimes', [topic]) : [facts.stored];
   const [templates, own] = [await templatesOf(host, setups, topic, 'mapping'), setups.find('mapping', topicId, null)];
   const key = String([...templates.map((each) => setups.templates.indexOf(each)), own?.name]);
   const declared = known

@@ -106,7 +106,11 @@ function addLengths(sums: Int32Array, owners: Int32Array, texts: Int32Array, len
   for (let at = 0; at < owners.length; at++) sums[owners[at]!]! += lengths[texts[at]!]!;
 }
 
-function addCounts(sums: Float64Array, touched: TextSet, { sorted, ends, texts, counts }: Vector['rowsByText'] & Frequencies): void {
+function addCounts(
+  sums: Float64Array,
+  touched: TextSet,
+  { sorted, ends, texts, counts }: Vector['rowsByText'] & Frequencies,
+): void {
   for (let index = 0; index < texts.length; index++) {
     const text = texts[index]!;
     const count = counts === undefined ? 1 : counts[index]!;

@@ -52,6 +52,8 @@ export interface Chunk extends Section, Digits {
 const FAST = { params: { [constants.ZSTD_c_compressionLevel]: 1 } };
 /** Without entropy coding, which saves little on the codes of a large dictionary and makes reading them slow. */
 const FASTEST = { params: { [constants.ZSTD_c_compressionLevel]: -1 } };
+/** Beginning to decompress such a column takes longer than to read it. */
+const [SMALL_ENTRIES, SMALL_BYTES] = [2_048, 2_048];
 const LARGE_DICTIONARY = 4_096;
 /** A shorter column is decoded as fast as its zones are read. */
 const ZONED_VALUES_MIN = 2_048;
