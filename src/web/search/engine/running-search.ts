@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto';
 import { once } from 'node:events';
 import { workerFile } from '../../../base/index.ts';
 import { type KafkaClient, KafkaError, partitionKey } from '../../../client/index.ts';
@@ -184,7 +185,7 @@ export class RunningSearch {
       this.#end.abort();
     }, this.request.timeoutMs);
     const either = AbortSignal.any([signal, this.#end.signal]);
-    const waiting = [...this.#topics.keys()];
+    const waiting = mixed([...this.#topics.keys()]);
     const work = async (): Promise<void> => {
       for (let topic = waiting.shift(); topic !== undefined && !either.aborted; topic = waiting.shift())
         await this.#search(topic, either);
@@ -456,6 +457,18 @@ export async function possibleRanges(
     from: Number.isFinite(time.min) ? { timestampMs: time.min } : 'earliest',
   });
   return rangesWithin(prefilter, ranges);
+}
+
+/**
+ * Topics that are named by day have ever newer records, so each would replace all hits of those before it. In an order
+ * that has nothing to do with their records, few of them do.
+ */
+function mixed(topics: string[]): string[] {
+  if (topics.length <= 2 * TOPICS_AT_ONCE) return topics;
+  return topics
+    .map((topic) => [hash('sha256', topic), topic] as const)
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .map(([, topic]) => topic);
 }
 
 function totalOf(all: readonly Findings[]): number {
