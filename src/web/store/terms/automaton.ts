@@ -1,6 +1,7 @@
 // Turns a pattern into a deterministic automaton over UTF-8, whose states are made when a term first reaches them.
 import { LRUCache } from 'lru-cache';
 import { ALPHABET_BITS } from './format.ts';
+import { bitCount } from './text-sets.ts';
 
 /** A set of terms, as a machine that reads one code point after the other. */
 export interface TermPattern<State = unknown> {
@@ -85,7 +86,7 @@ export class Automaton {
     const known = this.#byAlphabet.get(alphabet);
     if (known !== undefined) return known;
     // Blocks of words each have another alphabet, with most of the letters. Those of ids have a few small ones.
-    const isLarge = alphabet >= ALPHABET_BITS[0x80]! || alphabet.toString(2).replaceAll('0', '').length > LETTERS_MAX;
+    const isLarge = alphabet >= ALPHABET_BITS[0x80]! || bitCount(alphabet) > LETTERS_MAX;
     if (isLarge || this.#byAlphabet.size === ALPHABETS_MAX) return true;
     const bytes = [...ALPHABET_BITS.keys()].filter((byte) => (ALPHABET_BITS[byte]! & alphabet) !== 0);
     return this.#byAlphabet.getOrInsert(alphabet, this.#reachesAcceptance(bytes));

@@ -4,6 +4,9 @@ import { grown } from '../columns/texts.ts';
 import type { Frequencies, Postings } from './postings.ts';
 import { bothSets, NO_TEXTS, newTextSet, type TextSet, textsInSet } from './text-sets.ts';
 
+/** Up to this many positions are sorted by insertion. */
+const INSERTED_MAX = 32;
+
 export const NO_FREQUENCIES: Frequencies = { texts: new Int32Array(0), counts: undefined };
 
 /** A position in a phrase, with the terms that fit there: one, or those that have a prefix. */
@@ -67,7 +70,7 @@ class SlotPositions implements PhraseWord {
       return;
     }
     for (const each of postings) each.eachOccurrence(candidates, this);
-    if (postings.length > 1) this.#sort();
+    if (postings.length > 1) this.#sort(32 * candidates.length);
   }
 
   visit(text: number, position: number): void {
@@ -87,15 +90,34 @@ class SlotPositions implements PhraseWord {
     this.to = to;
   }
 
-  #sort(): void {
-    const keys = new Float64Array(this.#count);
-    for (let at = 0; at < keys.length; at++) keys[at] = this.#texts[at]! * 2 ** 28 + this.positions[at]!;
-    keys.sort();
-    for (let at = 0; at < keys.length; at++) {
-      this.#texts[at] = keys[at]! / 2 ** 28;
-      this.positions[at] = keys[at]! - this.#texts[at]! * 2 ** 28;
+  /** A counting sort by text. The few positions of each are then in the order of their terms. */
+  #sort(textCount: number): void {
+    const [texts, positions, count] = [this.#texts, this.positions, this.#count];
+    const starts = new Int32Array(textCount + 1);
+    for (let at = 0; at < count; at++) starts[texts[at]! + 1]!++;
+    for (let text = 1; text < textCount; text++) starts[text]! += starts[text - 1]!;
+    [this.#texts, this.positions] = [new Int32Array(count), new Int32Array(count)];
+    for (let at = 0; at < count; at++) {
+      const place = starts[texts[at]!]!++;
+      this.#texts[place] = texts[at]!;
+      this.positions[place] = positions[at]!;
+    }
+    for (let from = 0, to = 0; from < count; from = to) {
+      to = starts[this.#texts[from]!]!;
+      sortRange(this.positions, from, to);
     }
   }
+}
+
+function sortRange(numbers: Int32Array, from: number, to: number): void {
+  if (to - from > INSERTED_MAX) numbers.subarray(from, to).sort();
+  else
+    for (let next = from + 1; next < to; next++) {
+      const number = numbers[next]!;
+      let at = next;
+      for (; at > from && numbers[at - 1]! > number; at--) numbers[at] = numbers[at - 1]!;
+      numbers[at] = number;
+    }
 }
 
 function exactCount(words: readonly SlotPositions[]): number {

@@ -45,7 +45,7 @@ function masked(a: TextSet, b: TextSet, inversion: number): TextSet {
   return any === 0 ? NO_TEXTS : set;
 }
 
-function bitCount(bits: number): number {
+export function bitCount(bits: number): number {
   const pairs = (bits - ((bits >>> 1) & 0x55555555)) | 0;
   const fours = (pairs & 0x33333333) + ((pairs >>> 2) & 0x33333333);
   return Math.imul((fours + (fours >>> 4)) & 0x0f0f0f0f, 0x01010101) >>> 24;
