@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
   addNumber,
+  addNumbers,
   type Distribution,
   mergeDistributions,
   percentile,
@@ -41,3 +42,14 @@ for (const [name, make, error] of [
       assert.ok(Math.abs(found[at]! - exact) <= error(exact), `${percent} %: ${found[at]} instead of ${exact}`);
     }
   });
+
+test('many numbers at once give the cells that they give one by one', () => {
+  for (const scale of [1, 1e-3, 1e12]) {
+    const numbers = Float64Array.from({ length: 20_000 }, (_, at) => scale * (((at * at * 7_919) % 100_003) - 30_000));
+    const [single, bulk] = [0, 1].map(() => ({ cells: [], pending: [], droppedBits: 0 }));
+    for (const each of numbers) addNumber(single!, each);
+    addNumbers(bulk!, numbers, Int32Array.from(numbers.keys()));
+    percentile(single!, 50);
+    assert.deepEqual(bulk, single);
+  }
+});

@@ -50,6 +50,52 @@ export function addCounted(distribution: Distribution, values: ArrayLike<number>
   addCells(distribution, added);
 }
 
+/** The slots of the hash table in which `addNumbers` collects cells. At most half of them are used. */
+const SLOTS = 4 * CELLS_MAX;
+const slots = {
+  mins: new Float64Array(SLOTS),
+  maxes: new Float64Array(SLOTS),
+  counts: new Int32Array(SLOTS),
+  keys: new Int32Array(2 * SLOTS),
+};
+const number = new Float64Array(1);
+const halves = new Int32Array(number.buffer);
+
+/** As `addNumber` for the finite ones of the numbers at some positions. It sorts their cells, and not the numbers. */
+export function addNumbers(distribution: Distribution, numbers: ArrayLike<number>, positions: Int32Array): void {
+  const { mins, maxes, counts, keys } = slots;
+  for (let at = 0; at < positions.length;) {
+    const { droppedBits } = distribution;
+    const lowMask = droppedBits >= 32 ? 0 : -1 << droppedBits;
+    const highMask = droppedBits >= 64 ? 0 : -1 << Math.max(0, droppedBits - 32);
+    const used: number[] = [];
+    for (; at < positions.length && used.length < SLOTS / 2; at++) {
+      const value = numbers[positions[at]!]! + 0;
+      if (!Number.isFinite(value)) continue;
+      number[0] = value;
+      const low = halves[0]! & lowMask;
+      const high = halves[1]! & highMask;
+      let slot =
+        Math.imul(high ^ (high >>> 15) ^ Math.imul(low ^ (low >>> 16), 0x85ebca6b), 0x9e3779b1) >>>
+        Math.clz32(SLOTS - 1);
+      while (counts[slot] !== 0 && (keys[2 * slot] !== low || keys[2 * slot + 1] !== high)) slot = (slot + 1) % SLOTS;
+      if (counts[slot]!++ === 0) {
+        used.push(slot);
+        keys[2 * slot] = low;
+        keys[2 * slot + 1] = high;
+        mins[slot] = maxes[slot] = value;
+      } else if (value < mins[slot]!) mins[slot] = value;
+      else if (value > maxes[slot]!) maxes[slot] = value;
+    }
+    const added: number[] = [];
+    for (const slot of used.sort((a, b) => mins[a]! - mins[b]!)) {
+      added.push(mins[slot]!, maxes[slot]!, counts[slot]!);
+      counts[slot] = 0;
+    }
+    addCells(distribution, added);
+  }
+}
+
 function settle(distribution: Distribution): void {
   const added: number[] = [];
   for (const value of Float64Array.from(distribution.pending).sort()) added.push(value, value, 1);

@@ -3,7 +3,14 @@ import { listOf, type Options } from '../request/json-object.ts';
 import { countCodes } from '../table/groups.ts';
 import type { Numbers } from '../table/numbers.ts';
 import { type Aggregation, aggregation } from './aggregation.ts';
-import { addCounted, addNumber, type Distribution, mergeDistributions, percentile } from './distribution.ts';
+import {
+  addCounted,
+  addNumber,
+  addNumbers,
+  type Distribution,
+  mergeDistributions,
+  percentile,
+} from './distribution.ts';
 import type { Entries } from './entries.ts';
 import { amountOf, doubleText, type ValueSource } from './source.ts';
 
@@ -13,6 +20,8 @@ const PERCENTS_MAX = 1_000;
 const ENTRY_NUMBERS = 16;
 /** From this many values for each entry of a dictionary, counting their codes is faster than sorting them. */
 const CODES_FROM = 4;
+/** Fewer numbers wait for others, since each addition goes through all cells. */
+const MANY_NUMBERS = 1_024;
 
 interface State extends Distribution {
   hasDates: boolean;
@@ -50,6 +59,9 @@ export function percentiles(options: Options, source: ValueSource, entries: Entr
         const { codes, distinctCount } = vector;
         if (vector.hasNumbers && codes !== undefined && positions.length > CODES_FROM * distinctCount) {
           addCounted(state, vector.column.values as Numbers, countCodes(positions, codes, distinctCount));
+          makeRoom(state);
+        } else if (vector.hasNumbers && positions.length >= MANY_NUMBERS) {
+          addNumbers(state, vector.numbersAt(positions), positions);
           makeRoom(state);
         } else if (vector.hasNumbers) {
           const numbers = vector.numbersAt(positions);
