@@ -48,6 +48,8 @@ export class TopicMarks {
     this.folder = folder;
     this.#tools = tools;
     this.#table = folder?.load() ?? new KeyTable();
+    // A save deletes the draft of a merge that was interrupted, and begins that again.
+    if (this.#table.onDisk.length > 1) this.#unsavedSinceMs = Number.NEGATIVE_INFINITY;
   }
 
   get memoryBytes(): number {
