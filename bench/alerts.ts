@@ -68,7 +68,7 @@ let isOver = false;
 async function produce(): Promise<void> {
   const [startMs, lines] = [Date.now(), (LINES_PER_SECOND * STEP_MS) / 1_000];
   for (let step = 0; !isOver; step++) {
-    await pause(startMs + step * STEP_MS - Date.now());
+    await pause(Math.max(0, startMs + step * STEP_MS - Date.now()));
     const records = Array.from({ length: lines }, (_, at) => ({
       timestamp: Date.now(),
       value: Buffer.from(JSON.stringify(line(step * lines + at))),

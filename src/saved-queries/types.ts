@@ -84,7 +84,7 @@ export interface SavedQuery {
 /** The effect of one run. */
 export interface Commit {
   readonly name: string;
-  /** That of the definition that has run. */
+  /** Identifies the definition that has run. */
   readonly savedMs: number;
   readonly progress: Progress;
   readonly reads: readonly string[] | null;
@@ -122,7 +122,7 @@ export interface ListedQuery extends Pick<SavedQuery, 'name' | 'definition' | 's
   readonly tookMs: number | null;
   readonly rows: number | null;
   readonly position: ResumePosition | null;
-  /** Those that are pending or firing. */
+  /** The groups that are pending or firing. */
   readonly groups: readonly Omit<Group, 'isNotified'>[];
   readonly error: string | null;
   readonly undelivered: readonly {

@@ -33,7 +33,7 @@ import { openOutput, outputOf, type Row } from './output.ts';
 
 /** The groups of an alert are in the metadata. */
 const GROUPS_LENGTH_MAX = 128 * 1024;
-/** So many firing groups have matching lines: this many, of this length. */
+/** Limits for the matching lines of firing groups, which are in the metadata too. */
 const [SAMPLED_GROUPS, LINES, LINE_LENGTH] = [10, 3, 300];
 const MESSAGE_FIELDS = ['message', 'msg', 'body', 'log'];
 
