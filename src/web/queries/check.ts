@@ -2,7 +2,7 @@ import { HttpError, listed } from '../../base/index.ts';
 import { topicRules } from '../../json-records/index.ts';
 import { isAlert } from '../../saved-queries/index.ts';
 import { receiversOf } from './notifying/deliveries.ts';
-import { labelColumns, RUN_LIMITS, type Run, searchOf, sqlRows, topicsIn } from './results.ts';
+import { labelColumns, lacking, RUN_LIMITS, type Run, searchOf, sqlRows, topicsIn } from './results.ts';
 import { openOutput } from './running/output.ts';
 import { find } from './searches.ts';
 
@@ -42,7 +42,7 @@ async function trySearch(run: Run) {
   const search = { ...searchOf(run), window: { fromMs: Date.now() - TRIAL_MS, toMs: Date.now() } };
   const { by = [] } = run.definition;
   // A misspelled field would put all records into one group.
-  const aggs = Object.fromEntries(by.map((field, at) => [`field${at}`, { missing: { field } }]));
+  const aggs = Object.fromEntries(by.map((field, at) => [`field${at}`, { filter: lacking(field) }]));
   const found = await find(run.services, search, { size: 0, track_total_hits: true, aggs }, run.signal);
   const missing = Object.values(found.aggregations ?? {}) as { readonly doc_count: number }[];
   const absent = by.filter(

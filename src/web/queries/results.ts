@@ -88,27 +88,35 @@ export function labelColumns(columns: readonly SqlColumn[]): string[] {
   throw new HttpError(400, `an alert needs a number in its last column, such as count(*), but ${name} is ${type}`);
 }
 
+export function lacking(field: string): object {
+  return { bool: { must_not: { exists: { field } } } };
+}
+
 export function groupsAggregation([field, ...others]: readonly string[]): object | undefined {
   if (field === undefined) return undefined;
-  return { groups: { terms: { field, size: GROUPS_MAX, missing: NO_LABEL }, aggs: groupsAggregation(others) } };
+  const aggs = groupsAggregation(others);
+  // With the option `missing`, `terms` would read each record instead of the field's column.
+  return { groups: { terms: { field, size: GROUPS_MAX }, aggs }, others: { filter: lacking(field), aggs } };
 }
 
 export interface Bucket {
   readonly key?: unknown;
   readonly key_as_string?: string;
   readonly doc_count: number;
+  readonly others?: Bucket;
   readonly groups?: { readonly sum_other_doc_count: number; readonly buckets: readonly Bucket[] };
 }
 
 /** Reads the answer to `groupsAggregation`. The number 7 and the text "7" are one group. */
 export function groupsIn(root: Bucket, by: readonly string[]): Measurement[] {
   const found = new Map<string, Measurement>();
-  const visit = ({ doc_count: count, groups }: Bucket, labels: Labels, depth: number): void => {
+  const visit = ({ doc_count: count, groups, others }: Bucket, labels: Labels, depth: number): void => {
     if (depth === by.length) {
       const key = JSON.stringify(labels);
       found.set(key, { labels, value: count + (found.get(key)?.value ?? 0) });
     } else if (groups!.sum_other_doc_count > 0) throw tooManyGroups();
-    for (const each of groups?.buckets ?? [])
+    const unnamed = others?.doc_count ? [{ ...others, key: NO_LABEL }] : [];
+    for (const each of [...(groups?.buckets ?? []), ...unnamed] as readonly Bucket[])
       visit(each, { ...labels, [by[depth]!]: each.key_as_string ?? textOf(each.key) }, depth + 1);
   };
   visit(root, {}, 0);

@@ -314,6 +314,18 @@ describe('an alert', () => {
     }
   });
 
+  it('counts records that lack a field in a group of their own', async () => {
+    await sendAt(
+      'mixed',
+      [{ a: 'x', b: 1 }, { a: 'x' }, { b: 1 }, { a: null, b: 1 }].map((value) => [Date.now() - 120_000, value]),
+    );
+    const { changes } = await post('_api/alert-preview', { topics: 'mixed', by: ['a', 'b'], above: 0, window: '1h' });
+    const groups = changes.map(({ labels, value }: { labels: object; value: number }) =>
+      [...Object.values(labels), value].join(),
+    );
+    assert.deepEqual(groups.sort(), ['(none),1,2', 'x,(none),1', 'x,1,1']);
+  });
+
   it('is refused with an address for a receiver, without a value, or with a mistake', async () => {
     const save = (...options: string[]) => cli.refusal('query', 'save', 'x', '--above', '1', ...options);
     assert.match(

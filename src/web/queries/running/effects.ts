@@ -18,6 +18,7 @@ import { CLUSTER_TABLES } from '../../sql/index.ts';
 import { firstPart, newRecords, offsetCount, positionsAfter } from '../new-records.ts';
 import {
   GROUPS_MAX,
+  lacking,
   measure,
   NO_LABEL,
   RUN_LIMITS,
@@ -178,7 +179,7 @@ async function alertOutcome(query: SavedQuery, run: Run, atMs: number): Promise<
 /** The newest matches of a group. */
 async function linesOf(run: Run, { labels }: Change): Promise<string[]> {
   const filters = Object.entries(labels).map(([field, label]) =>
-    label === NO_LABEL ? { bool: { must_not: { exists: { field } } } } : { term: { [`${field}.keyword`]: label } },
+    label === NO_LABEL ? lacking(field) : { term: { [`${field}.keyword`]: label } },
   );
   const { hits } = await find(run.services, { ...searchOf(run), filters }, { size: LINES }, run.signal);
   return hits.hits.map(({ _source: { timestamp, value } }) => {
