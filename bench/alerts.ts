@@ -5,6 +5,7 @@
  *   node bench/alerts.ts [--alerts 200] [--seconds 60] [--sql] [--without-index]
  */
 import { parseArgs } from 'node:util';
+import { Limiter } from '../src/base/index.ts';
 import { createTopics, KafkaClient, sendRecords } from '../src/client/index.ts';
 import type { Definition, ListedQuery } from '../src/saved-queries/index.ts';
 import { freePort } from '../test/support/free-port.ts';
@@ -90,7 +91,7 @@ try {
   const producing = produce();
   await pause(seconds * 250);
   const alone = await cores();
-  for (let at = 0; at < count; at++) {
+  const save = async (at: number): Promise<void> => {
     const request = {
       method: 'PUT',
       headers: { 'content-type': 'application/json' },
@@ -98,7 +99,9 @@ try {
     };
     const response = await fetch(`${url}/alert${at}`, request);
     expect(response.ok, await response.text());
-  }
+  };
+  const limiter = new Limiter(8);
+  await Promise.all(Array.from({ length: count }, (_, at) => limiter.run(() => save(at))));
   await pause(seconds * 250);
   const startMs = Date.now();
   const withAlerts = await cores();
@@ -108,7 +111,7 @@ try {
   const done = queries.filter(({ state, lastRunMs }) => state === 'ok' && lastRunMs! > startMs - 2_000);
   console.log(`the lines alone: ${alone.toFixed(3)} cores; with ${count} alerts: ${withAlerts.toFixed(3)} cores`);
   console.log(
-    `the alerts: ${(withAlerts - alone).toFixed(3)} cores, ${(((withAlerts - alone) * seconds * 1_000) / count).toFixed(0)} ms for a run`,
+    `the alerts: ${(withAlerts - alone).toFixed(3)} cores, ${(((withAlerts - alone) * seconds * 1_000) / done.length).toFixed(0)} ms for a run`,
   );
   equal(done.length, count, 'alerts that have run in time');
 } finally {
