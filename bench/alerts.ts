@@ -102,7 +102,7 @@ try {
   };
   const limiter = new Limiter(8);
   await Promise.all(Array.from({ length: count }, (_, at) => limiter.run(() => save(at))));
-  await pause(seconds * 250);
+  await pause(seconds * 500);
   const startMs = Date.now();
   const withAlerts = await cores();
   const { queries } = (await (await fetch(url)).json()) as { queries: ListedQuery[] };

@@ -5,6 +5,7 @@ import { ALERTS_TOPIC, type Definition, type Labels, type Measurement } from '..
 import type { WebServices } from '../api/index.ts';
 import { type SavedRows, type SqlColumn, savedRows } from '../sql/index.ts';
 import { find, type Hit, inOrder, type Scope, type Search, textOf, topicsOf } from './searches.ts';
+import { countAlone, createSharedCounts } from './shared-counts.ts';
 
 export const GROUPS_MAX = 1_000;
 /** The limits of one run's rows, which pass through the node's memory. */
@@ -21,6 +22,8 @@ export interface Run {
   readonly scope: Scope;
   readonly signal: AbortSignal;
   readonly isScheduled?: boolean;
+  /** An earlier run of this definition has succeeded. */
+  readonly hasWorked?: boolean;
 }
 
 export type Result = Omit<SavedRows, 'columns'>;
@@ -62,9 +65,11 @@ export async function measure(run: Run): Promise<Pick<Result, 'topics' | 'warnin
   const { sql, by = [] } = run.definition;
   if (sql === undefined) {
     const topics = await topicsIn(run);
-    const options = { size: 0, track_total_hits: true, aggs: groupsAggregation(by) };
-    const { hits, aggregations, warnings = [] } = await find(run.services, searchOf(run), options, run.signal);
-    return { topics, warnings, values: groupsIn({ doc_count: hits.total!.value, ...aggregations }, by) };
+    const [{ services, signal, hasWorked = false }, search, aggs] = [run, searchOf(run), groupsAggregation(by)];
+    const { counts, warnings } = await (run.isScheduled
+      ? services.own.get(createSharedCounts).count(search, aggs, hasWorked, signal)
+      : countAlone(services, search, aggs, signal));
+    return { topics, warnings, values: groupsIn(counts, by) };
   }
   const { columns, rows, isTruncated, topics, warnings } = await sqlRows(run, { ...RUN_LIMITS, rowsMax: GROUPS_MAX });
   if (isTruncated) throw tooManyGroups();

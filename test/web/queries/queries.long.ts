@@ -314,6 +314,29 @@ describe('an alert', () => {
     }
   });
 
+  it('has its own value when it shares a search with others', async () => {
+    const ids = numbered(0, 12).map(({ id }) => id);
+    await cli.run(['topic', 'create', 'shared']);
+    for (const id of ids) {
+      await cli.save(
+        `from-${id}`,
+        '--topics',
+        'shared',
+        '--search',
+        `id >= ${id}`,
+        '--above',
+        '0',
+        ...FAST,
+        '--window',
+        '1h',
+      );
+      await cli.until(`from-${id}`, ({ state }) => state === 'ok');
+    }
+    await cli.send('shared', numbered(0, 12));
+    for (const id of ids) await cli.until(`from-${id}`, ({ groups }) => groups[0]?.value === 12 - id);
+    for (const id of ids) await cli.run(['query', 'delete', `from-${id}`]);
+  });
+
   it('counts records that lack a field in a group of their own', async () => {
     await sendAt(
       'mixed',

@@ -65,7 +65,8 @@ export async function effectOf(
   const { name, definition, savedMs, progress: before } = query;
   const window =
     definition.window === undefined ? undefined : { fromMs: atMs - durationMs(definition.window), toMs: atMs };
-  const whole: Run = { services, name, definition, scope: { window }, signal, isScheduled: true };
+  const hasWorked = before.savedMs === savedMs && before.error === undefined;
+  const whole: Run = { services, name, definition, scope: { window }, signal, isScheduled: true, hasWorked };
   const all = definition.newRecords ? await unreadRecords(query, whole) : undefined;
   const records = all && firstPart(all, share);
   const run = { ...whole, scope: { window, records } };

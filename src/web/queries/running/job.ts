@@ -21,7 +21,7 @@ const MESSAGE_LENGTH_MAX = 1_000;
 export interface JobContext {
   readonly host: WebHost;
   readonly actAs: ActAs;
-  turnsFor(query: SavedQuery): FairLimiter;
+  turnsFor(query: SavedQuery): FairLimiter | undefined;
   report(report: RunReport): void;
 }
 
@@ -80,12 +80,13 @@ export class Job {
     if (dueMs > Date.now()) return dueMs;
     let startMs = Date.now();
     try {
-      const effect = await this.#context.turnsFor(query).run(owner.name, () => {
+      const run = (): Promise<Effect> => {
         startMs = Date.now();
         return this.#asOwner(query, (services, signal) =>
           effectOf(query, services, { atMs, share: this.#share, signal }),
         );
-      });
+      };
+      const effect = await (this.#context.turnsFor(query)?.run(owner.name, run) ?? run());
       return await this.#succeed(query, effect, startMs);
     } catch (error) {
       if (this.#closing.signal.aborted) return 0;

@@ -11,8 +11,8 @@ export class Runner {
   readonly #host: WebHost;
   readonly #actAs: ActAs;
   readonly #running = new Map<string, { readonly job: Job; readonly deliveries: Deliveries }>();
-  /** A slow schedule holds up no alert. The last place of each lane is for an owner who has none. */
-  readonly #lanes = { search: new FairLimiter(4), sqlAlert: new FairLimiter(1), schedule: new FairLimiter(1) };
+  /** A slow schedule holds up no alert. Alerts on searches take their turns in shared-counts.ts. */
+  readonly #lanes = { sqlAlert: new FairLimiter(1), schedule: new FairLimiter(1) };
   #changed: Record<string, RunReport> = {};
   #timer: NodeJS.Timeout;
   #isClosed = false;
@@ -62,8 +62,8 @@ export class Runner {
       known = { ...known, ...news };
       this.#changed[name] = known;
     };
-    const turnsFor = ({ definition }: SavedQuery): FairLimiter =>
-      this.#lanes[!isAlert(definition) ? 'schedule' : definition.sql === undefined ? 'search' : 'sqlAlert'];
+    const turnsFor = ({ definition }: SavedQuery): FairLimiter | undefined =>
+      isAlert(definition) ? (definition.sql === undefined ? undefined : this.#lanes.sqlAlert) : this.#lanes.schedule;
     return {
       job: new Job(name, { host: this.#host, actAs: this.#actAs, turnsFor, report }),
       deliveries: new Deliveries(name, { host: this.#host, consoleUrl, report }),

@@ -3,6 +3,8 @@ import { durationMs, isAlert, type SavedQuery } from '../../../saved-queries/ind
 
 /** Alerts are spread over up to this part of their interval, so that they do not all wait for each other. */
 const SPREAD_MS = 60_000;
+/** The searches of one slot can share their reading. */
+const SLOTS = 10;
 /** After a pause, such as a failover, an alert looks at the windows that it has missed within this time. */
 const ALERT_CATCH_UP_MS = 120_000;
 
@@ -18,8 +20,8 @@ export function nextTick(
   const { name, owner, definition, savedMs } = query;
   const [everyMs, readyMs] = [durationMs(definition.every), nowMs - durationMs(definition.delay)];
   // Each change of the user restarts a SQL engine, so the alerts of one owner follow each other.
-  const spread = crc32(definition.sql === undefined ? name : owner.name);
-  const phaseMs = isAlert(definition) ? spread % Math.min(everyMs, SPREAD_MS) : 0;
+  const slot = crc32(definition.sql === undefined ? name : owner.name) % SLOTS;
+  const phaseMs = isAlert(definition) ? (slot * Math.min(everyMs, SPREAD_MS)) / SLOTS : 0;
   const tickAt = (ms: number): number => Math.floor((ms - phaseMs) / everyMs) * everyMs + phaseMs;
   const { lastMs } = progress;
   const hasWindow = definition.window !== undefined;
