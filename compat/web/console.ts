@@ -68,7 +68,7 @@ const checks: Readonly<Record<string, Check>> = {
   'hit-table': hitTable,
   meaning,
   keys,
-  savedQueries,
+  'saved-queries': savedQueries,
   messages,
   schemas,
   offsets,

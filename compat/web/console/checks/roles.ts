@@ -9,7 +9,7 @@ import { Visitor } from '../visitor.ts';
 const DETAILS = ['/topics/orders?partition=0&offset=1', '/groups/billing', '/schemas/orders-value', '/nodes/1'];
 /** The ACLs of each user, and the pages that must be offered at least, the first one at the beginning. */
 const USERS = {
-  reader: { acls: ['Read --topic orders'], pages: ['/topics', '/search', '/sql'] },
+  reader: { acls: ['Read --topic orders'], pages: ['/topics', '/search', '/sql', '/queries'] },
   watcher: {
     acls: ['Describe --cluster', 'Describe --topic orders', 'Describe --group billing', 'Read --topic _schemas'],
     pages: ['/overview', '/groups', '/schemas', '/nodes', '/access'],
