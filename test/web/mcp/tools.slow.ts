@@ -62,12 +62,24 @@ after(async () => {
 test('clients of the newest protocol and of that of 2025 get the same read-only tools', async () => {
   assert.notEqual(admin.client.getNegotiatedProtocolVersion(), alice.client.getNegotiatedProtocolVersion());
   const { tools } = await admin.client.listTools();
-  assert.equal(tools.length, 13);
+  assert.equal(tools.length, 15);
   assert.ok(tools.every(({ annotations }) => annotations?.readOnlyHint === true));
   assert.deepEqual(
     (await alice.client.listTools()).tools.map(({ name }) => name),
     tools.map(({ name }) => name),
   );
+});
+
+test('saved queries are listed and run with the rights of the caller', async () => {
+  const headers = { authorization: `Basic ${btoa('admin:x')}`, 'content-type': 'application/json' };
+  for (const topics of ['orders', 'salaries']) {
+    const body = JSON.stringify({ topics, search: 'status:failed' });
+    assert.ok((await fetch(`${chronik.consoleUrl}/_api/queries/${topics}`, { method: 'PUT', headers, body })).ok);
+  }
+  const { queries } = await alice.call('list_saved_queries');
+  assert.deepEqual([queries.length, queries[0].name], [1, 'orders']);
+  const { rows, incomplete } = await alice.call('run_saved_query', { name: 'orders', limit: 1 });
+  assert.deepEqual([rows[0].value.total, incomplete], [4, ['There are more rows: raise limit.']]);
 });
 
 test('topics are listed in pages, and described', async () => {
