@@ -192,3 +192,17 @@ test('counts and rankings over words read no column of texts', (t) =>
           );
         }
   }));
+
+test('thousands of frequent words do not each keep their postings and scores', () =>
+  withFolder(async (folder) => {
+    const log = new MemoryLog(folder);
+    log.append(Array.from({ length: 8_000 }, (_, at) => ({ line: `a ${at} a`, list: ['a'] })));
+    await log.catchUp(log.open());
+    const many = 'a '.repeat(5_000);
+    const before = process.memoryUsage().arrayBuffers;
+    for (const query of [{ match: { line: many } }, { match: { list: many } }, { match_phrase: { line: many } }]) {
+      const { findings } = await log.search({ query, sort: '_score' });
+      assert.equal(findings.total, 'match' in query ? 8_000 : 0);
+      assert.ok(process.memoryUsage().arrayBuffers - before < 300e6);
+    }
+  }));

@@ -1,6 +1,6 @@
 import type { Document } from '../document/document.ts';
 import { SearchError } from '../request/search-error.ts';
-import { NO_ROWS, type Rows, union, unionOf, without } from '../table/rows.ts';
+import { NO_ROWS, type Rows, union, without } from '../table/rows.ts';
 import type { Table } from '../table/table.ts';
 import {
   type Clause,
@@ -85,8 +85,12 @@ function allOf(clauses: readonly Clause[], table: Table, rows: Rows): Rows {
   return clauses.reduce((left, clause) => selectRows(clause, table, left), rows);
 }
 
+/** Joins halves, so that few lists of rows exist at a time, and each row is copied only a few times. */
 function anyOf(clauses: readonly Clause[], table: Table, rows: Rows): Rows {
-  return rows.length === 0 ? NO_ROWS : unionOf(clauses.map((clause) => selectRows(clause, table, rows)));
+  if (clauses.length === 0 || rows.length === 0) return NO_ROWS;
+  if (clauses.length === 1) return selectRows(clauses[0]!, table, rows);
+  const half = clauses.length >> 1;
+  return union(anyOf(clauses.slice(0, half), table, rows), anyOf(clauses.slice(half), table, rows));
 }
 
 function someOf(clauses: readonly Clause[], min: number, table: Table, rows: Rows): Rows {

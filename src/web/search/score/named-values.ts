@@ -29,8 +29,11 @@ export class NamedValues {
 
   /** By row: the number of its words. */
   rowLengths(): Int32Array {
-    return this.table.remember(NamedValues, this.strings[0] ?? this.#booleans[0]!, () =>
-      this.#lengthsOf(firstNumbers(this.table.rowCount)),
+    return this.table.remember(
+      NamedValues,
+      this.strings[0] ?? this.#booleans[0]!,
+      () => this.#lengthsOf(firstNumbers(this.table.rowCount)),
+      (lengths) => lengths.byteLength,
     );
   }
 

@@ -60,8 +60,14 @@ export function termScore(field: Field, scoring: Scoring, scorer: TermScorer): S
     return best;
   };
   const scoredIn = (table: Table): readonly Scored[] =>
-    table.remember(scorer, table, () =>
-      table.names(field).flatMap((name) => scoredField(new NamedValues(table, name), scorer, statisticsOf(name)) ?? []),
+    table.remember(
+      scorer,
+      table,
+      () =>
+        table
+          .names(field)
+          .flatMap((name) => scoredField(new NamedValues(table, name), scorer, statisticsOf(name)) ?? []),
+      (all) => all.reduce((sum, { units, scores }) => sum + units.byteLength + scores.byteLength, 0),
     );
   return withColumns(score, {
     findsMatches: true,
@@ -146,7 +152,15 @@ function addUp(sums: Float64Array, set: Int32Array, units: Int32Array, scores: F
 /** Raises the score of each row to the one that it has in this field. */
 function raiseTo(best: Float64Array, rows: Rows, { values, units, scores }: Scored): void {
   const { onlyTexts } = values;
-  const own = onlyTexts === undefined ? rows : values.table.remember(rows, onlyTexts, () => onlyTexts.textOfEach(rows));
+  const own =
+    onlyTexts === undefined
+      ? rows
+      : values.table.remember(
+          rows,
+          onlyTexts,
+          () => onlyTexts.textOfEach(rows),
+          (texts) => texts.byteLength,
+        );
   // The last unit stands for rows without a text.
   const all = byUnit(1 + (onlyTexts?.distinctCount ?? values.table.rowCount));
   for (let at = 0; at < units.length; at++) all[units[at]!] = scores[at]!;

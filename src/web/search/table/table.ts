@@ -21,6 +21,7 @@ const ANY_VALUE: LeafTest = { matches: () => true, isAlwaysTrue: true };
 const VECTOR_BYTES = 1_000;
 /** The number of values after which a search checks whether it should go on. */
 const TICKS = 256;
+const RESULT_BYTES_MAX = 16 * 2 ** 20;
 
 /** A table lacks values of a field, because they exceeded a limit of columns. */
 export class GapError extends Error {}
@@ -54,6 +55,7 @@ export class Table implements StoredLeaves, VectorOwner {
   /** Each bucket of an aggregation asks for the same ones. */
   readonly #ofField = new Map<Field, readonly Vector[] | undefined>();
   #results = new WeakMap<object, Map<object, unknown>>();
+  #resultBytes = 0;
   #isAltered = false;
   #file: PartFile | undefined;
   #check = (): void => {};
@@ -99,13 +101,23 @@ export class Table implements StoredLeaves, VectorOwner {
     this.#ticks = 0;
   }
 
-  /** Computes a result once for an object of a query and one of this table, as long as no other table is used. */
-  remember<Result>(query: object, subject: object, compute: () => Result): Result {
-    return this.#results.getOrInsertComputed(query, () => new Map()).getOrInsertComputed(subject, compute) as Result;
+  /**
+   * Computes a result once for an object of a query and one of this table, as long as no other table is used. A query
+   * can have thousands of clauses, so all results are forgotten when they take too much memory.
+   */
+  remember<Result>(query: object, subject: object, compute: () => Result, bytesOf: (result: Result) => number): Result {
+    const known = this.#results.get(query)?.get(subject) as Result | undefined;
+    if (known !== undefined) return known;
+    const result = compute();
+    if (this.#resultBytes > RESULT_BYTES_MAX) this.forgetResults();
+    this.#resultBytes += bytesOf(result);
+    this.#results.getOrInsertComputed(query, () => new Map()).set(subject, result);
+    return result;
   }
 
   forgetResults(): void {
     this.#results = new WeakMap();
+    this.#resultBytes = 0;
   }
 
   file(): PartFile {

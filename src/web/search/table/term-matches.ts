@@ -29,7 +29,7 @@ export interface TextMatches {
 export type MatchedTerms = readonly (readonly [term: string, postings: Postings])[];
 
 /** Returns what `compute` has returned before for this prefilter and column, if that is still known. */
-type Remember = <Result>(prefilter: Prefilter, compute: () => Result) => Result;
+type Remember = <Result>(prefilter: Prefilter, compute: () => Result, bytesOf: (result: Result) => number) => Result;
 
 const exactly = (set: TextSet): TextMatches => ({ possible: set, sure: set });
 
@@ -57,17 +57,8 @@ export class TermMatcher {
         return this.#all(prefilter.of, known);
       case 'or':
         return this.#any(prefilter.of, known);
-      case 'atLeast': {
-        const each = prefilter.of.map((part) => this.matches(part));
-        const count = (name: keyof TextMatches): TextSet =>
-          this.#inAtLeast(
-            each.map((found) => found[name]),
-            prefilter.min,
-          );
-        return each.every(({ possible, sure }) => possible === sure)
-          ? exactly(count('sure'))
-          : { possible: count('possible'), sure: count('sure') };
-      }
+      case 'atLeast':
+        return this.#some(prefilter.of, prefilter.min);
       default:
         return { possible: allTexts(this.terms.textCount), sure: NO_TEXTS };
     }
@@ -75,7 +66,11 @@ export class TermMatcher {
 
   /** Not for a lone prefix. */
   frequenciesOf(phrase: WordsPrefilter): Frequencies {
-    return this.#remember(phrase, () => this.terms.frequenciesOf(phrase));
+    return this.#remember(
+      phrase,
+      () => this.terms.frequenciesOf(phrase),
+      ({ texts, counts }) => texts.buffer.byteLength + (counts?.buffer.byteLength ?? 0),
+    );
   }
 
   /** For a pattern or a lone prefix. */
@@ -88,15 +83,19 @@ export class TermMatcher {
   }
 
   #walk(prefilter: Prefilter): { readonly set: TextSet; readonly listed: MatchedTerms } {
-    return this.#remember(prefilter, () => {
-      let set = NO_TEXTS;
-      const listed: MatchedTerms[number][] = [];
-      this.terms.each(wantedBy(prefilter), (postings, text) => {
-        set = postings.addTo(set === NO_TEXTS ? newTextSet(this.terms.textCount) : set);
-        if (listed.length <= LISTED_MAX) listed.push([text(), postings]);
-      });
-      return { set, listed };
-    });
+    return this.#remember(
+      prefilter,
+      () => {
+        let set = NO_TEXTS;
+        const listed: MatchedTerms[number][] = [];
+        this.terms.each(wantedBy(prefilter), (postings, text) => {
+          set = postings.addTo(set === NO_TEXTS ? newTextSet(this.terms.textCount) : set);
+          if (listed.length <= LISTED_MAX) listed.push([text(), postings]);
+        });
+        return { set, listed };
+      },
+      ({ set, listed }) => listed.reduce((sum, [, { sizeBytes }]) => sum + sizeBytes, set.byteLength),
+    );
   }
 
   #withWords(prefilter: WordsPrefilter): TextSet {
@@ -135,12 +134,16 @@ export class TermMatcher {
     return found;
   }
 
-  #inAtLeast(all: readonly TextSet[], min: number): TextSet {
-    const sets = all.filter((set) => set !== NO_TEXTS);
-    if (sets.length < min) return NO_TEXTS;
-    const [counts, found] = [new Uint16Array(this.terms.textCount), newTextSet(this.terms.textCount)];
-    for (const set of sets) countTexts(textsInSet(set), counts, min, found);
-    return found;
+  #some(parts: readonly Prefilter[], min: number): TextMatches {
+    const { textCount } = this.terms;
+    const [counts, sure] = [new Uint16Array(textCount), newTextSet(textCount)];
+    let doubts = NO_TEXTS;
+    for (const part of parts) {
+      const found = this.matches(part);
+      countTexts(textsInSet(found.sure), counts, min, sure);
+      doubts = eitherSet(doubts, setWithout(found.possible, found.sure));
+    }
+    return { possible: eitherSet(sure, doubts), sure };
   }
 }
 

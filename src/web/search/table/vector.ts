@@ -64,7 +64,7 @@ export interface VectorOwner {
   reserve(bytes: number): void;
   /** Counts values that are looked at one by one, or as much other work. May throw to end the work. */
   tick(count?: number): void;
-  remember<Result>(query: object, subject: object, compute: () => Result): Result;
+  remember<Result>(query: object, subject: object, compute: () => Result, bytesOf: (result: Result) => number): Result;
 }
 
 /** The values of one kind that a field has in a table. Its column and its terms are read when they are first needed. */
@@ -153,7 +153,7 @@ export class Vector {
         reserve: (bytes) => owner.reserve(bytes),
         tick: (count) => owner.tick(count),
       }),
-      (prefilter, compute) => owner.remember(prefilter, this, compute),
+      (prefilter, compute, bytesOf) => owner.remember(prefilter, this, compute, bytesOf),
     );
     return this.#matcher;
   }

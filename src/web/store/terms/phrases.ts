@@ -23,7 +23,7 @@ export function phraseIn(
   tick: (count: number) => void,
 ): Frequencies {
   let candidates: TextSet | undefined;
-  for (const { postings } of slots) {
+  for (const postings of new Set(slots.map((slot) => slot.postings))) {
     const own = postings.reduce((set, each) => each.addTo(set), newTextSet(textCount));
     candidates = candidates === undefined ? own : bothSets(candidates, own);
     if (candidates === NO_TEXTS) return NO_FREQUENCIES;
@@ -33,13 +33,17 @@ export function phraseIn(
     postings.length === 1 ? (postings[0]!.onlyPosition ?? Number.NaN) - at : Number.NaN,
   );
   if (slop === 0 && start! >= 0 && others.every((each) => each === start)) return { texts, counts: undefined };
+  const decoded = new Map<Slot['postings'], SlotPositions>();
   const words = slots.map((slot) => {
     tick(texts.length >> 4);
-    return new SlotPositions(slot, candidates!, texts);
+    const word = new SlotPositions(slot, candidates!, texts, decoded.get(slot.postings));
+    decoded.set(slot.postings, word);
+    return word;
   });
   const counts = new Float64Array(texts.length);
   let found = 0;
   for (let index = 0; index < texts.length; index++) {
+    if (index % 64 === 0 || words.length > 64) tick(words.length);
     for (let at = 0; at < words.length; at++) words[at]!.seek(texts[index]!);
     const count = slop === 0 ? exactCount(words) : sloppyCount(words, slop);
     if (count === 0) continue;
@@ -58,8 +62,13 @@ class SlotPositions implements PhraseWord {
   #texts: Int32Array;
   #count = 0;
 
-  constructor({ at, postings }: Slot, candidates: TextSet, texts: Int32Array) {
+  /** `same`: an earlier slot with the same postings. */
+  constructor({ at, postings }: Slot, candidates: TextSet, texts: Int32Array, same: SlotPositions | undefined) {
     this.at = at;
+    if (same !== undefined) {
+      [this.positions, this.#texts, this.#count] = [same.positions, same.#texts, same.#count];
+      return;
+    }
     this.positions = new Int32Array(texts.length);
     this.#texts = new Int32Array(texts.length);
     const only = postings.length === 1 ? postings[0]!.onlyPosition : undefined;

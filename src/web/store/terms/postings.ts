@@ -63,6 +63,11 @@ export class Postings {
     this.#overflowAt = overflowAt;
   }
 
+  /** The memory that it keeps from being freed. */
+  get sizeBytes(): number {
+    return this.#block.buffer.byteLength;
+  }
+
   /** The position that the term has in all of its texts, as the words of a log's template do. */
   get onlyPosition(): number | undefined {
     return this.#hasPositions ? undefined : this.#block[this.#positionsAt];

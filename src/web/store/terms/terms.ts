@@ -110,11 +110,14 @@ export class Terms {
 
   frequenciesOf({ words, isPrefix, slop = 0 }: Phrase): Frequencies {
     const slots: Slot[] = [];
+    // A word that the phrase repeats is read once.
+    const known = new Map<string, Postings[]>();
     for (const [at, word] of words.entries()) {
-      const postings: Postings[] = [];
+      let postings: Postings[] = [];
       if (isPrefix && at === words.length - 1) this.each(word, (each) => postings.push(each));
       else if (word === '') continue;
-      else postings.push(...[this.postingsOf(word)].filter((each) => each !== undefined));
+      else
+        postings = known.getOrInsertComputed(word, () => [this.postingsOf(word)].filter((each) => each !== undefined));
       if (postings.length === 0) return NO_FREQUENCIES;
       slots.push({ at, postings });
     }
