@@ -9,6 +9,11 @@ import { ALL, maybe, NONE, type Prefilter, UNKNOWN } from './prefilter.ts';
 /** The score of a document that does not match. Scores are 0 or more. */
 export const NO_MATCH = -1;
 
+/** 0 for {@link NO_MATCH}. It has no branch, which the processor could not predict. */
+export function orZero(score: number): number {
+  return 0.5 * score + 0.5 * Math.abs(score);
+}
+
 /** Words to highlight. */
 export interface Mark {
   readonly field: Field;
@@ -25,6 +30,8 @@ export interface ColumnScore {
   readonly ofRows: (table: Table, rows: Rows) => Float64Array;
   /** `ofRows` also takes rows that do not match, and gives them {@link NO_MATCH}. */
   readonly findsMatches?: boolean;
+  /** Adds the scores of those of the rows that match to their sums, which saves an array. */
+  readonly addTo?: (sums: Float64Array, table: Table, rows: Rows) => void;
   /** No row of the table has a higher score. {@link NO_MATCH} only if none matches. */
   readonly ceiling: (table: Table) => number;
 }

@@ -9,6 +9,7 @@ import {
   everything,
   NO_MATCH,
   NOTHING,
+  orZero,
   scoreMatches,
   scoreRows,
   selectRows,
@@ -106,14 +107,16 @@ function someOf(clauses: readonly Clause[], min: number, table: Table, rows: Row
 function sumOf(clauses: readonly Clause[], scoresOf: typeof scoreRows, table: Table, rows: Rows): Float64Array {
   const sums = new Float64Array(rows.length);
   for (const clause of clauses) {
-    const scores = scoresOf(clause, table, rows);
+    const addTo = clause.score.columns?.addTo;
+    addTo?.(sums, table, rows);
+    const scores = addTo === undefined ? scoresOf(clause, table, rows) : undefined;
     if (scores !== undefined) addScores(sums, scores);
   }
   return sums;
 }
 
 function addScores(sums: Float64Array, scores: Float64Array): void {
-  for (let at = 0; at < sums.length; at++) sums[at]! += Math.max(0, scores[at]!);
+  for (let at = 0; at < sums.length; at++) sums[at]! += orZero(scores[at]!);
 }
 
 /** The best score of the matching clauses, plus `tieBreaker` times each other score. */

@@ -113,17 +113,18 @@ function languagePrefilters(
   const isEdge = (at: number): boolean => outline[at] === undefined || SEPARATOR.test(outline[at]);
   const pieces = Array.from(outline.matchAll(/[a-z0-9]+/g), ({ 0: text, index }) => ({
     text: text.slice(0, WORD_LENGTH_MAX),
+    index,
     isStart: isEdge(index - 1),
     isEnd: isEdge(index + text.length),
   })).sort((a, b) => b.text.length - a.text.length);
+  // A stem has lost its end, and a folded accent looks like a letter of the text.
+  const first = analyzer.hasStems || analyzer.foldsAccents ? undefined : firstTermsOf(wholes);
   const starts = pieces
-    .filter(({ isStart }) => isStart)
+    .filter(({ isStart, index }) => isStart && (index > 0 || first === undefined))
     .slice(0, PIECES_MAX)
     .map(({ text, isEnd }) =>
       analyzer.hasStems ? stemsPrefilter(field, [text]) : wordsPrefilter(field.name, [text], !isEnd),
     );
-  // A stem has lost its end, and a folded accent looks like a letter of the text.
-  const first = analyzer.hasStems || analyzer.foldsAccents ? undefined : firstTermsOf(wholes);
   const inner = analyzer.hasStems ? undefined : pieces.find(({ isStart }) => !isStart);
   const withInner = inner && languageWith(inner.text, false, inner.isEnd, words.expressions);
   // The condition that walks all terms is the last, since those before it often leave nothing to decide.

@@ -1,9 +1,9 @@
 // BM25 for words, phrases, prefixes and fuzzy words: of a document from its values, and of rows from their postings.
-import { type Frequencies, newTextSet, textsInSet } from '../../store/index.ts';
+import { type Frequencies, firstNumbers, newTextSet, textsInSet } from '../../store/index.ts';
 import { type Analyzer, compareTexts, isStopWord } from '../../values/index.ts';
 import type { Document } from '../document/document.ts';
 import { type Field, leavesNamed, namesIn } from '../document/field.ts';
-import { NO_MATCH, type Score, withColumns } from '../query/clause.ts';
+import { NO_MATCH, orZero, type Score, withColumns } from '../query/clause.ts';
 import type { Prefilter } from '../query/prefilter.ts';
 import type { Rows } from '../table/rows.ts';
 import type { Table } from '../table/table.ts';
@@ -69,13 +69,23 @@ export function termScore(field: Field, scoring: Scoring, scorer: TermScorer): S
           .flatMap((name) => scoredField(new NamedValues(table, name), scorer, statisticsOf(name)) ?? []),
       (all) => all.reduce((sum, { units, scores }) => sum + units.byteLength + scores.byteLength, 0),
     );
+  const ofRows = (table: Table, rows: Rows): Float64Array => {
+    const [first, ...others] = scoredIn(table);
+    const scores = new Float64Array(rows.length);
+    if (first === undefined) return scores.fill(NO_MATCH);
+    gather(scores, rows, first, copy);
+    for (const scored of others) gather(scores, rows, scored, raise);
+    return scores;
+  };
   return withColumns(score, {
+    ofRows,
     findsMatches: true,
     ceiling: (table) => scoredIn(table).reduce((best, { max }) => Math.max(best, max), NO_MATCH),
-    ofRows(table, rows) {
-      const scores = new Float64Array(rows.length).fill(NO_MATCH);
-      for (const scored of scoredIn(table)) raiseTo(scores, rows, scored);
-      return scores;
+    addTo(sums, table, rows) {
+      table.tick(rows.length >> 6);
+      const all = scoredIn(table);
+      if (all.length === 1) gather(sums, rows, all[0]!, add);
+      else if (all.length > 1) add(sums, firstNumbers(rows.length), ofRows(table, rows));
     },
   });
 }
@@ -101,12 +111,17 @@ function scoredField(values: NamedValues, scorer: TermScorer, statistics: FieldS
     const [sums, set] = [byUnit(lengths.length), newTextSet(lengths.length)];
     for (const [index, [, { texts }]] of terms.entries()) addUp(sums, set, texts, each[index]!);
     units = textsInSet(set);
-    scores = Float64Array.from(units, (unit) => sums[unit]!);
+    scores = new Float64Array(units.length);
+    copy(scores, units, sums);
     clear(sums, units);
   }
+  return { values, units, scores, max: largest(scores) };
+}
+
+function largest(scores: Float64Array): number {
   let max = 0;
   for (let at = 0; at < scores.length; at++) if (scores[at]! > max) max = scores[at]!;
-  return { values, units, scores, max };
+  return max;
 }
 
 const knownNorms = new WeakMap<FieldStatistics, Float64Array>();
@@ -144,13 +159,13 @@ function clear(scores: Float64Array, units: Int32Array): void {
 function addUp(sums: Float64Array, set: Int32Array, units: Int32Array, scores: Float64Array): void {
   for (let at = 0; at < units.length; at++) {
     const unit = units[at]!;
-    sums[unit] = Math.max(0, sums[unit]!) + scores[at]!;
+    sums[unit] = orZero(sums[unit]!) + scores[at]!;
     set[unit >> 5]! |= 1 << unit;
   }
 }
 
-/** Raises the score of each row to the one that it has in this field. */
-function raiseTo(best: Float64Array, rows: Rows, { values, units, scores }: Scored): void {
+/** Combines a number for each row with the score that the row has in this field. */
+function gather(into: Float64Array, rows: Rows, { values, units, scores }: Scored, combine: typeof copy): void {
   const { onlyTexts } = values;
   const own =
     onlyTexts === undefined
@@ -163,9 +178,27 @@ function raiseTo(best: Float64Array, rows: Rows, { values, units, scores }: Scor
         );
   // The last unit stands for rows without a text.
   const all = byUnit(1 + (onlyTexts?.distinctCount ?? values.table.rowCount));
-  for (let at = 0; at < units.length; at++) all[units[at]!] = scores[at]!;
-  for (let at = 0; at < best.length; at++) best[at] = Math.max(best[at]!, all[own[at]!]!);
+  scatter(all, units, scores);
+  combine(into, own, all);
   clear(all, units);
+}
+
+// Each loop is a function of its own, which the compiler optimizes for just that loop.
+
+function scatter(all: Float64Array, units: Int32Array, scores: Float64Array): void {
+  for (let at = 0; at < units.length; at++) all[units[at]!] = scores[at]!;
+}
+
+function copy(into: Float64Array, units: Int32Array, all: Float64Array): void {
+  for (let at = 0; at < into.length; at++) into[at] = all[units[at]!]!;
+}
+
+function raise(into: Float64Array, units: Int32Array, all: Float64Array): void {
+  for (let at = 0; at < into.length; at++) into[at] = Math.max(into[at]!, all[units[at]!]!);
+}
+
+function add(into: Float64Array, units: Int32Array, all: Float64Array): void {
+  for (let at = 0; at < into.length; at++) into[at]! += orZero(all[units[at]!]!);
 }
 
 interface SplitField {

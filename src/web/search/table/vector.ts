@@ -8,6 +8,7 @@ import {
   firstNumbers,
   type Kind,
   NO_TEXTS,
+  newTextSet,
   type PartFile,
   type Path,
   type Placement,
@@ -50,7 +51,7 @@ export interface LeafTest {
   readonly isAlwaysTrue?: boolean;
 }
 
-/** Up to this many intervals or codes are each looked for in a pass of their own. */
+/** Up to this many intervals are each looked for in a pass of their own. */
 const PASSES_MAX = 4;
 const UNTESTED = 2;
 /** A dictionary up to this size is read as fast as the codes. */
@@ -328,11 +329,9 @@ export class Vector {
         this.#isOneForEachRow ? positions : distinct(lookedUpRows(this.#places.owners, positions)),
       );
     }
-    if (codes !== undefined && size <= PASSES_MAX && this.#isSortedByCode(rows)) {
-      const { sorted, ends } = this.#byCode!;
-      const lists = Array.from(textsInSet(texts, size), (code) => sorted.subarray(ends[code - 1] ?? 0, ends[code]));
-      return intersection(rows, unionOf(lists));
-    }
+    const inverted =
+      codes !== undefined && this.#isSortedByCode(rows) ? this.#invertedRows(textsInSet(texts, size), rows) : undefined;
+    if (inverted !== undefined) return inverted;
     if (codes !== undefined && this.#isOneForEachRow && isRun(rows))
       return runWith(texts, codes, rows[0]!, rows.length);
     const { positions, owners } = this.valuesIn(rows);
@@ -394,9 +393,17 @@ export class Vector {
     return union(found, this.#testEach({ matches }, this.hasPlainTexts ? doubtful : without(doubtful, found)));
   }
 
+  /** Takes the rows of some texts from `rowsByText`. Undefined if a pass over the codes of `rows` costs less. */
+  #invertedRows(texts: Int32Array, rows: Rows): Rows | undefined {
+    const { sorted, ends } = this.#byCode!;
+    if (texts.length === 1 && this.hasPlainTexts)
+      return intersection(rows, sorted.subarray(ends[texts[0]! - 1] ?? 0, ends[texts[0]!]));
+    if (texts.length > rows.length || countInverted(texts, ends) > rows.length / 2) return undefined;
+    return intersection(rows, textsInSet(markInverted(texts, sorted, ends, newTextSet(this.#owner.rowCount))));
+  }
+
   /** Sorting the rows by their codes costs about three passes over the column, so it waits until these were made. */
   #isSortedByCode(rows: Rows): boolean {
-    if (this.path.includes(null) || this.distinctCount > SMALL_DICTIONARY) return false;
     this.#passes += rows.length / this.#owner.rowCount;
     return this.#passes > 2 && this.rowsByText.ends !== undefined;
   }
@@ -459,6 +466,26 @@ export class Vector {
 
 // Each loop is a function of its own, which the compiler optimizes for just that loop. Conditions are added instead of
 // branched on, because the processor cannot predict them.
+
+function countInverted(texts: Int32Array, ends: Int32Array): number {
+  let count = 0;
+  for (let index = 0; index < texts.length; index++) {
+    const text = texts[index]!;
+    count += ends[text]! - (text === 0 ? 0 : ends[text - 1]!);
+  }
+  return count;
+}
+
+function markInverted(texts: Int32Array, sorted: Int32Array, ends: Int32Array, rows: TextSet): TextSet {
+  for (let index = 0; index < texts.length; index++) {
+    const text = texts[index]!;
+    for (let at = text === 0 ? 0 : ends[text - 1]!, end = ends[text]!; at < end; at++) {
+      const row = sorted[at]!;
+      rows[row >> 5]! |= 1 << row;
+    }
+  }
+  return rows;
+}
 
 function runWith(texts: TextSet, codes: Uint8Array | Uint16Array, first: number, length: number): Rows {
   const found = scratch(length);

@@ -24,7 +24,8 @@ const UNDECIDED = 2;
 export const START = 3;
 const STATES_MAX = 4_096;
 /** Limits of the search for a term of an alphabet, which must cost less than to read the blocks. */
-const [SEARCHED_STATES_MAX, ALPHABETS_MAX, LETTERS_MAX] = [256, 256, 14];
+const [SEARCHED_STATES_MAX, SEARCHES_MAX, LETTERS_MAX] = [256, 1_024, 14];
+const ASCII = Array.from({ length: 128 }, (_, byte) => byte);
 /** The estimated memory of a state, with its row of the table and what its pattern keeps. */
 const STATE_BYTES = 2_048;
 
@@ -70,30 +71,35 @@ export class Automaton {
     return this.#pattern.accepts(own);
   }
 
-  /** False if no accepted term lies between the two ranges of `bytes`, the first of which sorts before the second. */
-  mayAcceptBetween(bytes: Uint8Array, low: number, lowEnd: number, high: number): boolean {
+  /**
+   * False if no accepted term has only bytes of the alphabet and lies between two ranges of `bytes`, the first of which
+   * sorts before the second.
+   */
+  mayAcceptBetween(bytes: Uint8Array, low: number, lowEnd: number, high: number, alphabet: number): boolean {
     let state = START;
     let at = 0;
     for (; low + at < lowEnd && bytes[low + at] === bytes[high + at]; at++) state = this.next(state, bytes[low + at]!);
     if (state === DEAD || low + at === lowEnd) return state !== DEAD;
     for (let byte = bytes[low + at]!; byte <= bytes[high + at]!; byte++)
-      if (this.next(state, byte) !== DEAD) return true;
+      if ((ALPHABET_BITS[byte]! & alphabet) !== 0 && this.mayAcceptWithin(alphabet, this.next(state, byte)))
+        return true;
     return false;
   }
 
-  /** False if no accepted term has only bytes of this alphabet. */
-  mayAcceptWithin(alphabet: number): boolean {
-    const known = this.#byAlphabet.get(alphabet);
-    if (known !== undefined) return known;
+  /** False if no bytes of this alphabet lead from the state to an accepted term. */
+  mayAcceptWithin(alphabet: number, from = START): boolean {
+    if (from === DEAD) return false;
     // Blocks of words each have another alphabet, with most of the letters. Those of ids have a few small ones.
-    const isLarge = alphabet >= ALPHABET_BITS[0x80]! || bitCount(alphabet) > LETTERS_MAX;
-    if (isLarge || this.#byAlphabet.size === ALPHABETS_MAX) return true;
-    const bytes = [...ALPHABET_BITS.keys()].filter((byte) => (ALPHABET_BITS[byte]! & alphabet) !== 0);
-    return this.#byAlphabet.getOrInsert(alphabet, this.#reachesAcceptance(bytes));
+    if (alphabet >= ALPHABET_BITS[0x80]! || bitCount(alphabet) > LETTERS_MAX) return true;
+    const key = alphabet * STATES_MAX + from;
+    const known = this.#byAlphabet.get(key);
+    if (known !== undefined || this.#byAlphabet.size === SEARCHES_MAX) return known ?? true;
+    const bytes = ASCII.filter((byte) => (ALPHABET_BITS[byte]! & alphabet) !== 0);
+    return this.#byAlphabet.getOrInsert(key, this.#reachesAcceptance(from, bytes));
   }
 
-  #reachesAcceptance(bytes: readonly number[]): boolean {
-    const reached = new Set([START]);
+  #reachesAcceptance(from: number, bytes: readonly number[]): boolean {
+    const reached = new Set([from]);
     for (const state of reached) {
       if (state === DEAD) continue;
       if (state === UNDECIDED || this.#accepts[state - START] || reached.size > SEARCHED_STATES_MAX) return true;

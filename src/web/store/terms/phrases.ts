@@ -23,7 +23,8 @@ export function phraseIn(
   tick: (count: number) => void,
 ): Frequencies {
   let candidates: TextSet | undefined;
-  for (const postings of new Set(slots.map((slot) => slot.postings))) {
+  const rarestFirst = [...new Set(slots.map((slot) => slot.postings))].sort(([a], [b]) => a!.count - b!.count);
+  for (const postings of rarestFirst) {
     const own = postings.reduce((set, each) => each.addTo(set), newTextSet(textCount));
     candidates = candidates === undefined ? own : bothSets(candidates, own);
     if (candidates === NO_TEXTS) return NO_FREQUENCIES;

@@ -94,15 +94,20 @@ export class Terms {
     }
     const firsts = this.#firstTerms;
     withAutomaton(wanted, (automaton) => {
-      const mayAccept = (block: number): boolean =>
-        automaton.mayAcceptWithin(this.#index.readInt32LE(BLOCK_ENTRY_BYTES * block + 8)) &&
-        (block + 1 === firsts.length ||
+      const mayAccept = (block: number): boolean => {
+        const alphabet = this.#index.readInt32LE(BLOCK_ENTRY_BYTES * block + 8);
+        if (!automaton.mayAcceptWithin(alphabet)) return false;
+        return (
+          block + 1 === firsts.length ||
           automaton.mayAcceptBetween(
             firsts.bytes,
             firsts.startOf(block),
             firsts.endOf(block),
             firsts.startOf(block + 1),
-          ));
+            alphabet,
+          )
+        );
+      };
       for (const block of this.#blocks(from, to, mayAccept))
         new BlockCursor(block, this.textCount).eachAccepted(automaton, visit);
     });
