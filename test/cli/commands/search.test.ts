@@ -3,6 +3,7 @@ import { after, before, test } from 'node:test';
 import { KafkaError, sendRecords } from '../../../src/client/index.ts';
 import { ErrorCode } from '../../../src/protocol/index.ts';
 import { searchModule } from '../../../src/web/elastic/index.ts';
+import { ReadPool } from '../../../src/web/read/pool.ts';
 import { type ScanEvent, Scanner, type ScanRequest } from '../../../src/web/scan/index.ts';
 import { type Outcome, runInProcess } from '../../support/run-command.ts';
 import { startWeb, type TestWeb } from '../../web/host/support/web.ts';
@@ -81,6 +82,8 @@ test('an incomplete result fails, unless it is allowed', async (t) => {
     if (request.topic === 'many') throw new KafkaError(ErrorCode.LEADER_NOT_AVAILABLE, 'it has no leader');
     return scan.call(this, request, signal);
   }
+  // The pool would read so few records itself.
+  t.mock.method(ReadPool.prototype, 'attempt', async () => undefined);
   t.mock.method(Scanner.prototype, 'scan', failing);
   const refused = await chronik('many,orders', '--count');
   assert.deepEqual([refused.code, refused.stdout], [1, '']);

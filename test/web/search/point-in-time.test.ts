@@ -60,6 +60,8 @@ test('pages by _doc have each match once, and together read the topic a few time
   const paged = { sort: [{ _doc: 'asc' }], track_total_hits: false, size: 15 };
   const rare = { ...paged, size: 2, query: { terms: { n: [0, 99, 299] } } };
   assert.deepEqual(await allIds(id, rare), ['logs-0-0', 'logs-1-0', 'logs-0-99', 'logs-1-99', 'logs-0-299']);
+  // The pool would read so few records itself.
+  t.mock.method(ReadPool.prototype, 'attempt', async () => undefined);
   t.mock.method(Scanner.prototype, 'scan', counted);
   const ids = await allIds(id, paged);
   assert.deepEqual([ids.length, new Set(ids).size], [400, 400]);

@@ -5,6 +5,7 @@ import { json } from 'node:stream/consumers';
 import { after, before, test } from 'node:test';
 import { sendRecords } from '../../../src/client/index.ts';
 import { searchModule } from '../../../src/web/elastic/index.ts';
+import { ReadPool } from '../../../src/web/read/pool.ts';
 import { type ScanEvent, Scanner, type ScanRequest } from '../../../src/web/scan/index.ts';
 import { idOfState, readScrollId } from '../../../src/web/search/engine/paging-ids.ts';
 import { type Answer, startWeb, type TestWeb } from '../host/support/web.ts';
@@ -62,6 +63,8 @@ test('all pages together read the topic a few times, not once for each page', as
     for (const { from, to } of request.ranges) offsets += to - from;
     return scan.call(this, request, signal);
   }
+  // The pool would read so few records itself.
+  t.mock.method(ReadPool.prototype, 'attempt', async () => undefined);
   t.mock.method(Scanner.prototype, 'scan', counted);
   const pages = await pagesFrom(await post('/logs/_search?scroll=1m', { size: 20 }));
   assert.equal(new Set(pages.flat()).size, 200);
