@@ -1,6 +1,6 @@
 // The states of an alert, without I/O.
 import { type Definition, durationMs, isAlert } from './definition.ts';
-import type { Change, Group, ListedQuery, Measurement, SavedQuery } from './types.ts';
+import type { Change, Group, ListedQuery, Measurement, Progress, SavedQuery } from './types.ts';
 
 /** An alert on silence or on a low value forgets a group that has had no value for so long, such as a retired service. */
 const FORGET_MS = 7 * 86_400_000;
@@ -21,7 +21,9 @@ export function nextGroups(
 ): { readonly groups: Group[]; readonly changes: Change[]; readonly notified: Change[] } {
   const byLabels = <Each extends Measurement>(all: readonly Each[]) =>
     new Map(all.map((each) => [JSON.stringify(each.labels), each]));
-  const [known, found] = [byLabels(before), byLabels(measured)];
+  // Those who see the present query may not be allowed to read the lines of the former one.
+  const kept = isOtherSubject ? before.map(({ lines: _, ...group }) => group) : before;
+  const [known, found] = [byLabels(kept), byLabels(measured)];
   const watchesAbsence = definition.above === undefined;
   const next = { groups: [] as Group[], changes: [] as Change[], notified: [] as Change[] };
   for (const [key, { labels }] of new Map<string, Measurement>([...known, ...found])) {
@@ -55,6 +57,12 @@ export function nextGroups(
 function isMet({ above, below }: Definition, value: number | null): boolean {
   if (above !== undefined) return value !== null && value > above;
   return value === null || (below === undefined ? value === 0 : value < below);
+}
+
+/** What the receivers were told, and is still so. */
+export function lasting({ groups = [], error }: Progress): Change[] {
+  const firing = groups.flatMap((group): Change[] => (group.isNotified ? [{ ...group, state: 'firing' }] : []));
+  return error?.isNotified ? [...firing, { ...error, state: 'error', labels: {}, value: null }] : firing;
 }
 
 export function stateOf({ definition, progress, savedMs }: SavedQuery): ListedQuery['state'] {

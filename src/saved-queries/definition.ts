@@ -30,6 +30,8 @@ export const LIST_FIELDS = ['key', 'by', 'notify'] as const;
 export const DEFINITION_FIELDS = [...TEXT_FIELDS, 'newRecords', 'above', 'below', 'silent', ...LIST_FIELDS] as const;
 /** Gets the changes of alerts that name no topic. The node writes it, so that an owner needs no right to. */
 export const ALERTS_TOPIC = '_alerts';
+/** Owns the queries that were saved without a login. */
+export const ANONYMOUS = 'ANONYMOUS';
 
 /** Also the name of a view, for which PostgreSQL allows 63 bytes. */
 const NAME = /^[a-z][a-z\d_-]{0,62}$/;

@@ -1,6 +1,7 @@
-export { nextGroups, stateOf } from './alert.ts';
+export { lasting, nextGroups, stateOf } from './alert.ts';
 export {
   ALERTS_TOPIC,
+  ANONYMOUS,
   completeDefinition,
   conditionText,
   DEFINITION_FIELDS,

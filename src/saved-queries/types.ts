@@ -56,6 +56,8 @@ export interface Progress {
   readonly subject?: number;
   readonly groups?: readonly Group[];
   readonly error?: { readonly message: string; readonly sinceMs: number; readonly isNotified: boolean };
+  /** The receivers that know what `isNotified` marks. One that is added later is told then. */
+  readonly receivers?: readonly string[];
   /** The latest loss of records or notices. */
   readonly loss?: { readonly message: string; readonly atMs: number };
 }

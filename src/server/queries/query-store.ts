@@ -1,6 +1,13 @@
 import { type Clock, HttpError } from '../../base/index.ts';
 import { PrivateResource, PrivateStore, type PrivateStoreServices } from '../../metadata/index.ts';
-import type { Commit, Notice, Owner, Progress, SavedQuery } from '../../saved-queries/index.ts';
+import {
+  ANONYMOUS,
+  type Commit,
+  type Notice,
+  type Owner,
+  type Progress,
+  type SavedQuery,
+} from '../../saved-queries/index.ts';
 
 /** Every node keeps all saved queries in memory. */
 const [QUERIES_MAX, OWNER_QUERIES_MAX] = [1_000, 250];
@@ -9,7 +16,7 @@ const NOTICES_LENGTH_MAX = 128 * 1024;
 const NOTICE = 'notice:';
 const NO_PROGRESS: Progress = { serial: 0 };
 /** The owner of a query that was saved without a login. */
-export const NOBODY: Owner = { name: 'ANONYMOUS', groups: [], host: '127.0.0.1' };
+export const NOBODY: Owner = { name: ANONYMOUS, groups: [], host: '127.0.0.1' };
 
 export type Saved = Pick<SavedQuery, 'definition' | 'owner' | 'savedMs'>;
 export type Entry = readonly [key: string, value: unknown];

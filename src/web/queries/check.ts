@@ -40,12 +40,12 @@ export async function checkQuery(run: Run): Promise<{ readonly reads: string[]; 
 async function trySearch(run: Run) {
   const topics = await topicsIn(run);
   const search = { ...searchOf(run), window: { fromMs: Date.now() - TRIAL_MS, toMs: Date.now() } };
-  const { by = [] } = run.definition;
-  // A misspelled field would put all records into one group.
-  const aggs = Object.fromEntries(by.map((field, at) => [`field${at}`, { filter: lacking(field) }]));
+  const fields = run.definition.by ?? run.definition.key ?? [];
+  // A misspelled field would put all records into one group, or under one key.
+  const aggs = Object.fromEntries(fields.map((field, at) => [`field${at}`, { filter: lacking(field) }]));
   const found = await find(run.services, search, { size: 0, track_total_hits: true, aggs }, run.signal);
   const missing = Object.values(found.aggregations ?? {}) as { readonly doc_count: number }[];
-  const absent = by.filter(
+  const absent = fields.filter(
     (_, at) => found.hits.total!.value > 0 && missing[at]!.doc_count === found.hits.total!.value,
   );
   const warnings = [...(found.warnings ?? []), ...absent.map((field) => `no match of the last minute has ${field}`)];

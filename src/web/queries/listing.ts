@@ -1,5 +1,6 @@
 import { isAlert, type ListedQuery, type RunReport, type SavedQuery, stateOf } from '../../saved-queries/index.ts';
 import type { WebServices } from '../api/index.ts';
+import { subjectOf } from './results.ts';
 
 /** A loss is shown for this long. */
 const LOSS_MS = 86_400_000;
@@ -24,12 +25,12 @@ function listedQuery(query: SavedQuery & { readonly mayChange: boolean }, report
     waiting: waiting.get(receiver)?.length ?? 0,
     error: Object.hasOwn(deliveryErrors, receiver) ? deliveryErrors[receiver]! : null,
   }));
-  const groups = (state === null ? [] : (progress.groups ?? [])).flatMap(
-    ({ labels, state, sinceMs, value, lines = [] }) => {
-      const current = values[JSON.stringify(labels)];
-      return state === 'ok' ? [] : { labels, state, sinceMs, value: current === undefined ? value : current, lines };
-    },
-  );
+  // Until a changed query has run, its groups are about topics that no longer decide who sees it.
+  const isCurrent = state !== null && progress.subject === subjectOf(definition);
+  const groups = (isCurrent ? (progress.groups ?? []) : []).flatMap(({ labels, state, sinceMs, value, lines = [] }) => {
+    const current = values[JSON.stringify(labels)];
+    return state === 'ok' ? [] : { labels, state, sinceMs, value: current === undefined ? value : current, lines };
+  });
   const { loss, error, lastMs, positions = {} } = progress;
   const offsets = Object.fromEntries(Object.entries(positions).map(([topic, each]) => [topic, each.offsets]));
   return {

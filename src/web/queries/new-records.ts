@@ -3,6 +3,8 @@ import { existingTopics, type KafkaClient } from '../../client/index.ts';
 import type { Positions } from '../../saved-queries/index.ts';
 import { type RangePoint, resolveRange, type ScanRange } from '../scan/index.ts';
 
+const LOSSES_MAX = 3;
+
 /** The offsets of some topics after a position. */
 export interface NewRecords {
   readonly topics: readonly { readonly topic: string; readonly topicId: string }[];
@@ -22,20 +24,24 @@ export async function newRecords(
 ): Promise<NewRecords & { readonly loss: string | undefined }> {
   const described = names.length === 0 ? [] : await existingTopics(kafka, names);
   const ranges: NewRecords['ranges'][number][] = [];
-  let loss: string | undefined;
+  const losses: string[] = [];
   for (const description of described) {
     const topic = description.name!;
     const known = Object.hasOwn(positions, topic) ? positions[topic] : undefined;
     const offsets = known?.topicId === description.topicId ? known.offsets : [];
+    if (known !== undefined && known.topicId !== description.topicId)
+      losses.push(`${topic} was deleted and created again, so its last records may not have been read`);
     const all = await resolveRange(kafka, topic, { description, from: known === undefined ? start : 'earliest' });
     for (const { partition, from, to } of all) {
       const next = offsets[partition] ?? from;
       if (next < from)
-        loss = `${counted(from - next, 'offset')} of ${topic}-${partition} were deleted before they were read`;
+        losses.push(`${counted(from - next, 'offset')} of ${topic}-${partition} were deleted before they were read`);
       // A new leader may briefly report an earlier end, which must not move the position back.
       ranges.push({ topic, partition, from: Math.max(from, next), to: Math.max(to, next) });
     }
   }
+  const more = losses.length > LOSSES_MAX ? [`and ${losses.length - LOSSES_MAX} more`] : [];
+  const loss = [...losses.slice(0, LOSSES_MAX), ...more].join('; ') || undefined;
   return { topics: described.map(({ name, topicId }) => ({ topic: name!, topicId })), ranges, loss };
 }
 
@@ -50,7 +56,7 @@ export function offsetCount({ ranges }: NewRecords): number {
   return ranges.reduce((sum, { from, to }) => sum + to - from, 0);
 }
 
-/** The first `share` of each range, with at least one offset. */
+/** The first `share` of each range, with at least one offset unless `share` is 0. */
 export function firstPart(records: NewRecords, share: number): NewRecords {
   const ranges = records.ranges.map((each) => ({ ...each, to: each.from + Math.ceil(share * (each.to - each.from)) }));
   return { topics: records.topics, ranges };

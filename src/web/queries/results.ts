@@ -1,4 +1,5 @@
 // What a saved query returns for a scope: rows, or the values of an alert.
+import { crc32 } from 'node:zlib';
 import { HttpError } from '../../base/index.ts';
 import { isObject, parseJson, toJson } from '../../decoding/index.ts';
 import { ALERTS_TOPIC, type Definition, type Labels, type Measurement } from '../../saved-queries/index.ts';
@@ -95,6 +96,18 @@ export function labelColumns(columns: readonly SqlColumn[]): string[] {
 
 export function lacking(field: string): object {
   return { bool: { must_not: { exists: { field } } } };
+}
+
+/** Selects the records of a search's group, in the console's syntax. */
+export function conditionsOf(labels: Labels): string[] {
+  return Object.entries(labels).map(([field, label]) =>
+    label === NO_LABEL ? `NOT _exists_:${field}` : `${field} == ${JSON.stringify(label)}`,
+  );
+}
+
+/** A hash of what an alert measures. */
+export function subjectOf({ sql, topics, search, by }: Definition): number {
+  return crc32(JSON.stringify([sql, topics, search, by]));
 }
 
 export function groupsAggregation([field, ...others]: readonly string[]): object | undefined {

@@ -185,6 +185,21 @@ describe('a schedule', () => {
     for (const name of ['by-sql', 'by-search']) await cli.run(['query', 'delete', name]);
   });
 
+  it('stops at a match without its key, reports what was deleted meanwhile, and continues', async () => {
+    await sendAt('feed', [[Date.now(), { id: 1 }]]);
+    const options = ['--topics', 'feed', '--every', '1s', '--into', 'fed', '--key', 'id', '--notify', 'hook'];
+    await cli.save('feeder', ...options);
+    await untilCount('fed', 1);
+    await sendAt('feed', [[Date.now(), { other: 2 }]]);
+    assert.match((await untilChanges('feeder', 1))[0].summary, /a match lacks the key id/);
+    await cli.run(['topic', 'delete-records', 'feed', '--all', '--yes']);
+    await untilChanges('feeder', 2);
+    assert.match((await cli.describe('feeder')).warnings[0]!, /1 offset of feed-0/);
+    await cli.send('feed', [{ id: 3 }]);
+    await untilCount('fed', 2);
+    await cli.run(['query', 'delete', 'feeder']);
+  });
+
   it('gives each record to one window, and stamps its rows with the end of it', async () => {
     const startMs = Math.ceil(Date.now() / 1_000) * 1_000 + 3_000;
     await sendAt(
@@ -260,6 +275,39 @@ describe('an alert', () => {
       ['firing', 'error', 'recovered', 'resolved'],
     );
     await cli.run(['query', 'delete', 'tanks']);
+  });
+
+  it('tells a receiver that is added later what fires, with lines for any kind of group', async () => {
+    await cli.send('jobs-done', [{ at: '2026-01-01T00:00:00Z', message: 'late' }]);
+    const options = ['--topics', 'jobs-done', '--by', '_index,at', '--above', '0', ...FAST, '--window', '1h'];
+    await cli.save('added', ...options);
+    await cli.until('added', ({ state }) => state === 'firing');
+    await cli.save('added', ...options, '--notify', 'hook');
+    const [{ state, lines }] = await untilChanges('added', 1);
+    assert.deepEqual([state, lines.map((text: string) => text.slice(25))], ['firing', ['late']]);
+    await cli.run(['query', 'delete', 'added']);
+  });
+
+  it('has an error, and is not resolved, when new records were deleted unread', async () => {
+    await cli.run(['topic', 'create', 'brief']);
+    const options = ['--topics', 'brief', '--new-records', '--silent', '--notify', 'hook'];
+    await cli.save('gap', ...options, '--every', '300d');
+    await untilChanges('gap', 1);
+    await cli.send('brief', [{ id: 1 }]);
+    await cli.run(['topic', 'delete-records', 'brief', '--all', '--yes']);
+    await cli.send('brief', [{ id: 2 }]);
+    await cli.save('gap', ...options, '--every', '300d');
+    assert.match((await untilChanges('gap', 2))[1].summary, /fails: 1 offset of brief-\d/);
+    await cli.save('gap', ...options, '--every', '300d');
+    await untilChanges('gap', 4);
+    await cli.run(['topic', 'delete', 'brief']);
+    await cli.run(['topic', 'create', 'brief']);
+    await cli.save('gap', ...options, '--every', '300d');
+    assert.deepEqual(
+      (await untilChanges('gap', 5)).map(({ state }) => state),
+      ['firing', 'error', 'recovered', 'resolved', 'error'],
+    );
+    await cli.run(['query', 'delete', 'gap']);
   });
 
   it('finds a silent group, and tells of it only when it is no longer muted', async () => {

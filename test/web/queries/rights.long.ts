@@ -90,10 +90,45 @@ describe('saved queries on a cluster with ACLs', () => {
     assert.doesNotMatch(await admin!.run(['consume', 'reports']), /salaries/);
   });
 
+  const FIRES = ['--above', '0', '--window', '1h', '--every', '1s', '--delay', '0s'];
+  const secretTopic = async (topic: string) => {
+    await admin!.run(['topic', 'create', topic]);
+    await admin!.send(topic, [{ who: 'classified' }]);
+  };
+
+  it('tell no groups or lines of a topic that a query has read before', async () => {
+    await secretTopic('logs-secret');
+    await admin!.save('moved', '--topics', 'logs-secret', ...FIRES);
+    await admin!.save('shrunk', '--topics', 'logs-a,logs-s*', ...FIRES, '--by', 'who');
+    await admin!.save('still', '--topics', 'logs-a,logs-s*', ...FIRES.slice(2), '--by', 'who', '--silent');
+    for (const name of ['moved', 'shrunk']) await admin!.until(name, ({ state }) => state === 'firing');
+    await admin!.until('still', ({ state }) => state === 'ok');
+    await admin!.save('moved', '--topics', 'logs-a', ...FIRES);
+    await admin!.run(['topic', 'delete', 'logs-secret']);
+    await admin!.until('still', ({ state }) => state === 'firing');
+    await bob!.until('moved', ({ groups }) => groups.length > 0);
+    assert.doesNotMatch(await bob!.run(['query', 'list', '--json']), /classified/);
+    await acl('add', 'bob', 'Read', '_alerts');
+    const changes = await bob!.lines('consume', '_alerts');
+    assert.deepEqual(Object.keys(changes.find(({ alert }) => alert === 'shrunk')), ['alert', 'state', 'time', 'since']);
+    for (const name of ['moved', 'shrunk', 'still']) await admin!.run(['query', 'delete', name]);
+  });
+
+  it("do not take another user's view for a deleted topic", async () => {
+    await secretTopic('vault');
+    await admin!.save('guard', '--sql', 'select count(*) from vault', ...FIRES);
+    await admin!.until('guard', ({ state }) => state === 'firing');
+    await bob!.save('vault', '--sql', 'select 1 where false');
+    await admin!.run(['topic', 'delete', 'vault']);
+    const { groups } = await admin!.until('guard', ({ error }) => error?.includes('no longer reads vault') === true);
+    assert.equal(groups[0]!.state, 'firing');
+    await admin!.run(['query', 'delete', 'guard']);
+  });
+
   it('let a mere reader have an alert, which outlasts a new password but not the user', async () => {
     await bob!.save('any', '--topics', 'logs-a', '--above', '0', '--window', '1h', '--every', '1s', '--delay', '0s');
     await bob!.until('any', ({ state }) => state === 'firing');
-    assert.equal((await admin!.lines('consume', '_alerts'))[0].alert, 'any');
+    assert.equal((await admin!.lines('consume', '_alerts')).at(-1).alert, 'any');
     await admin!.run(['user', 'set', 'bob'], 'another-password\n');
     const changedMs = Date.now();
     await admin!.until('any', ({ lastRunMs }) => lastRunMs! > changedMs + 1_000);

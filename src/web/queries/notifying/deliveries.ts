@@ -1,6 +1,6 @@
 import { backoffMs, httpRequest, responseText } from '../../../base/index.ts';
 import { type LiveConfig, parseReceivers, type Receiver } from '../../../config/index.ts';
-import type { Change, Notice, RunReport, SavedQuery } from '../../../saved-queries/index.ts';
+import { type Change, lasting, type Notice, type RunReport, type SavedQuery } from '../../../saved-queries/index.ts';
 import type { ScheduleEntry, WebHost } from '../../api/index.ts';
 import { bodyFor } from './messages.ts';
 
@@ -62,7 +62,7 @@ export class Deliveries {
       ...change,
       state: change.state === 'error' ? 'recovered' : 'resolved',
     });
-    const changes = lasting(query).map(ended);
+    const changes = lasting(query.progress).map(ended);
     for (const name of changes.length === 0 ? [] : (query.definition.notify ?? []))
       if (this.#receiver(name)?.kind === 'alertmanager')
         await this.#send(query, name, { changes, atMs: Date.now() }).catch(() => {});
@@ -96,7 +96,10 @@ export class Deliveries {
         if (query.definition.notify?.includes(receiver)) await this.#send(query, receiver, notice).catch(skip);
         await host.ownNode.ask('noticeDelivered', { name: this.#name, receiver, serial: notice.serial });
       }
-      const [changes, isDue] = [lasting(query), notices.length === 0 && Date.now() - line.repeatedMs > REPEAT_MS / 2];
+      const [changes, isDue] = [
+        lasting(query.progress),
+        notices.length === 0 && Date.now() - line.repeatedMs > REPEAT_MS / 2,
+      ];
       if (this.#receiver(receiver)?.kind === 'alertmanager' && changes.length > 0 && isDue) {
         await this.#send(query, receiver, { changes, atMs: Date.now() });
         line.repeatedMs = Date.now();
@@ -140,10 +143,4 @@ export class Deliveries {
 
 function isFree({ isBusy, pausedUntilMs }: Line): boolean {
   return !isBusy && Date.now() >= pausedUntilMs;
-}
-
-/** What the receivers were told, and is still so. */
-function lasting({ progress: { groups = [], error } }: SavedQuery): Change[] {
-  const firing = groups.flatMap((group): Change[] => (group.isNotified ? [{ ...group, state: 'firing' }] : []));
-  return error?.isNotified ? [...firing, { ...error, state: 'error', labels: {}, value: null }] : firing;
 }

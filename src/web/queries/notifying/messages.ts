@@ -1,6 +1,6 @@
 import type { Receiver } from '../../../config/index.ts';
 import { type Change, conditionText, durationMs, type SavedQuery } from '../../../saved-queries/index.ts';
-import { NO_LABEL } from '../results.ts';
+import { conditionsOf } from '../results.ts';
 
 /** Alertmanager resolves an alert that is not repeated by then, so this outlasts restarts and failovers. */
 const VALID_MS = 3_600_000;
@@ -106,9 +106,7 @@ function pageOf({ query, consoleUrl }: Message): string {
 function linkOf(message: Message, { state, labels }: Change): string {
   const { topics, search, window, every, above } = message.query.definition;
   if (topics === undefined || state === 'error' || state === 'recovered') return pageOf(message);
-  const conditions = Object.entries(labels).map(([field, label]) =>
-    label === NO_LABEL ? `NOT _exists_:${field}` : `${field} == ${JSON.stringify(label)}`,
-  );
+  const conditions = conditionsOf(labels);
   const text = conditions.length > 0 && /\bOR\b|\|\|/.test(search!) ? `(${search})` : search!;
   // For silence, the last records before it are of interest.
   const from = String(message.atMs - durationMs(window ?? every) * (above === undefined ? 10 : 1));

@@ -1,13 +1,14 @@
 // Turns one run of a schedule or an alert into what is to be committed.
-import { crc32 } from 'node:zlib';
 import { counted, HttpError, listed } from '../../../base/index.ts';
 import { isObject, parseJson, toJson } from '../../../decoding/index.ts';
 import {
+  ANONYMOUS,
   type Change,
   type Commit,
   durationMs,
   type Group,
   isAlert,
+  lasting,
   nextGroups,
   type Progress,
   type RunReport,
@@ -17,6 +18,7 @@ import type { WebServices } from '../../api/index.ts';
 import { CLUSTER_TABLES } from '../../sql/index.ts';
 import { firstPart, newRecords, offsetCount, positionsAfter } from '../new-records.ts';
 import {
+  conditionsOf,
   GROUPS_MAX,
   lacking,
   measure,
@@ -26,6 +28,7 @@ import {
   rowsOf,
   searchOf,
   sqlRows,
+  subjectOf,
   tooManyGroups,
   topicsIn,
 } from '../results.ts';
@@ -49,6 +52,7 @@ export interface Effect {
 export class TooMuchError extends HttpError {}
 
 interface Outcome {
+  /** The topics that its rows and groups tell about. */
   readonly topics: readonly string[];
   readonly rows: readonly Row[];
   readonly notified: readonly Change[];
@@ -70,27 +74,32 @@ export async function effectOf(
   const all = definition.newRecords ? await unreadRecords(query, whole) : undefined;
   const records = all && firstPart(all, share);
   const run = { ...whole, scope: { window, records } };
-  const outcome = await (isAlert(definition) ? alertOutcome(query, run, atMs) : scheduleOutcome(run));
+  const loss = all?.loss;
+  // A value without the lost records could resolve an alert, so its next run reads those that are left.
+  const isSkipped = loss !== undefined && isAlert(definition);
+  const outcome: Outcome = isSkipped
+    ? { topics: query.reads ?? [], rows: [], notified: [], progress: {}, report: {} }
+    : await (isAlert(definition) ? alertOutcome(query, run, atMs) : scheduleOutcome(run));
   checkTopics(query, outcome.topics);
-  const { error, ...kept } = before;
-  const recovered: Change[] = error ? [{ state: 'recovered', labels: {}, value: null, sinceMs: error.sinceMs }] : [];
-  const rows = [...changeRows(query, recovered, atMs), ...outcome.rows];
+  const { error: _, ...kept } = before;
+  const health = healthOf(query, loss, atMs);
+  const rows = [...changeRows(query, health.changes, atMs), ...outcome.rows];
   const progress: Progress = {
     ...kept,
     ...outcome.progress,
+    ...health.progress,
     serial: before.serial + 1,
     savedMs,
     lastMs: atMs,
-    ...(records !== undefined && { positions: positionsAfter(records) }),
-    ...(all?.loss !== undefined && { loss: { message: all.loss, atMs } }),
+    ...(records !== undefined && { positions: positionsAfter(isSkipped ? firstPart(records, 0) : records) }),
+    ...(loss !== undefined && { loss: { message: loss, atMs } }),
   };
   const partitions = rows.length > 0 ? await openOutput(services.kafka, definition) : 1;
   const commit = {
     name,
     savedMs,
-    progress,
     reads: outcome.topics.toSorted(),
-    notices: noticesOf(query, [...(error?.isNotified ? recovered : []), ...outcome.notified], atMs),
+    ...withNotices(query, progress, [...health.notified, ...outcome.notified], atMs),
     ...outputOf(definition, rows, { partitions, serial: progress.serial, timestamp: atMs }),
   };
   return { commit, report: outcome.report, hasMore: all !== undefined && offsetCount(records!) < offsetCount(all) };
@@ -98,20 +107,36 @@ export async function effectOf(
 
 /** A failed run changes no group and no position. `partitions` is that of the alert's topic, if it can be written. */
 export function failureOf(query: SavedQuery, message: string, atMs: number, partitions: number | undefined): Commit {
-  const { name, definition, savedMs, reads, progress: before, mutedUntilMs } = query;
-  const sinceMs = before.error?.sinceMs ?? atMs;
-  const change: Change = { state: 'error', labels: {}, value: null, sinceMs, message };
-  const isNews = mutedUntilMs === null && before.error?.isNotified !== true;
-  const error = { message, sinceMs, isNotified: isNews || before.error?.isNotified === true };
+  const { name, definition, savedMs, reads, progress: before } = query;
+  const health = healthOf(query, message, atMs);
   const serial = before.serial + 1;
-  const rows = before.error === undefined && partitions !== undefined ? changeRows(query, [change], atMs) : [];
+  const rows = partitions === undefined ? [] : changeRows(query, health.changes, atMs);
   return {
     name,
     savedMs,
     reads,
-    progress: { ...before, serial, error },
-    notices: noticesOf(query, isNews ? [change] : [], atMs),
+    ...withNotices(query, { ...before, ...health.progress, serial }, health.notified, atMs),
     ...outputOf(definition, rows, { partitions: partitions ?? 1, serial, timestamp: atMs }),
+  };
+}
+
+/** Begins, continues or ends the state `error`. `changes` are for the topic, and `notified` for the receivers. */
+function healthOf(
+  { progress: { error }, mutedUntilMs }: SavedQuery,
+  message: string | undefined,
+  atMs: number,
+): Pick<Outcome, 'progress' | 'notified'> & { readonly changes: readonly Change[] } {
+  const [sinceMs, wasNotified] = [error?.sinceMs ?? atMs, error?.isNotified === true];
+  if (message === undefined) {
+    const changes: Change[] = error ? [{ state: 'recovered', labels: {}, value: null, sinceMs }] : [];
+    return { progress: {}, changes, notified: wasNotified ? changes : [] };
+  }
+  const change: Change = { state: 'error', labels: {}, value: null, sinceMs, message };
+  const isNews = mutedUntilMs === null && !wasNotified;
+  return {
+    progress: { error: { message, sinceMs, isNotified: isNews || wasNotified } },
+    changes: error ? [] : [change],
+    notified: isNews ? [change] : [],
   };
 }
 
@@ -125,12 +150,19 @@ async function unreadRecords({ definition, reads, progress, savedMs }: SavedQuer
   return newRecords(run.services.kafka, topics, progress.positions ?? {}, start);
 }
 
-/** Somebody else may own a view that the query uses, and must not make it copy a topic that only its owner may read. */
+/**
+ * Somebody else may own a view that the query uses, and must not make it copy a topic that only its owner may read.
+ * Nor may a view take the place of a deleted topic of its name.
+ */
 function checkTopics({ definition: { sql, into }, reads }: SavedQuery, topics: readonly string[]): void {
   if (into !== undefined && topics.includes(into)) throw new HttpError(400, `it would read its own topic ${into}`);
-  const added = sql === undefined || reads === null ? [] : topics.filter((topic) => !reads.includes(topic));
+  if (sql === undefined || reads === null) return;
+  const added = topics.filter((topic) => !reads.includes(topic));
   if (added.length > 0)
     throw new HttpError(409, `a view has changed, so that it now reads ${listed(added)}: save it again to allow that`);
+  const lost = reads.filter((topic) => !topics.includes(topic));
+  if (lost.length > 0)
+    throw new HttpError(409, `because of a view, it no longer reads ${listed(lost)}: save it again to allow that`);
 }
 
 async function scheduleOutcome(run: Run): Promise<Outcome> {
@@ -139,7 +171,14 @@ async function scheduleOutcome(run: Run): Promise<Outcome> {
   if (isTruncated) throw new TooMuchError(400, `a run can write ${counted(rowsMax, 'row')} and ${bytesMax >> 20} MB`);
   const keyOf = (value: string, names: readonly string[]): string => {
     const row = parseJson(value);
-    const parts = names.map((name) => fieldOf(row, name) ?? null);
+    const parts = names.map((name) => fieldOf(row, name));
+    // Such matches would share one key, so that compaction would delete all but the last.
+    const missing = names[parts.indexOf(undefined)];
+    if (missing !== undefined)
+      throw new HttpError(
+        400,
+        `a match lacks the key ${missing}: to skip those, add _exists_:${missing} to the search`,
+      );
     return parts.length === 1 ? textOf(parts[0]) : toJson(parts);
   };
   const { key } = run.definition;
@@ -150,7 +189,7 @@ async function scheduleOutcome(run: Run): Promise<Outcome> {
 async function alertOutcome(query: SavedQuery, run: Run, atMs: number): Promise<Outcome> {
   const { definition, progress, mutedUntilMs } = query;
   const { values, topics, warnings } = await measure(run);
-  const subject = crc32(JSON.stringify([definition.sql, definition.topics, definition.search, definition.by]));
+  const subject = subjectOf(definition);
   const isOtherSubject = subject !== progress.subject;
   const next = nextGroups(progress.groups ?? [], values, {
     definition,
@@ -168,8 +207,10 @@ async function alertOutcome(query: SavedQuery, run: Run, atMs: number): Promise<
   const withLines = <Each extends Group | Change>(each: Each): Each => ({ ...each, ...samples.get(keyOf(each)) });
   const current = new Map(values.map((each) => [keyOf(each), each.value]));
   const active = next.groups.filter(({ state }) => state !== 'ok').map(keyOf);
+  // Lines and silent groups may stem from a topic that was deleted since, which still decides who sees them.
+  const hasPast = next.groups.some((group) => group.lines !== undefined || !current.has(keyOf(group)));
   return {
-    topics,
+    topics: definition.sql === undefined && hasPast ? [...new Set([...topics, ...(query.reads ?? [])])] : topics,
     rows: changeRows(query, next.changes, atMs),
     notified: next.notified.map(withLines),
     progress: { subject, groups: next.groups.map(withLines) },
@@ -179,11 +220,17 @@ async function alertOutcome(query: SavedQuery, run: Run, atMs: number): Promise<
 
 /** The newest matches of a group. */
 async function linesOf(run: Run, { labels }: Change): Promise<string[]> {
-  const filters = Object.entries(labels).map(([field, label]) =>
-    label === NO_LABEL ? lacking(field) : { term: { [`${field}.keyword`]: label } },
+  const hitsOf = async (filters: readonly object[]) =>
+    (await find(run.services, { ...searchOf(run), filters }, { size: LINES }, run.signal)).hits.hits;
+  const exact = await hitsOf(
+    Object.entries(labels).map(([field, label]) =>
+      label === NO_LABEL ? lacking(field) : { term: { [`${field}.keyword`]: label } },
+    ),
   );
-  const { hits } = await find(run.services, { ...searchOf(run), filters }, { size: LINES }, run.signal);
-  return hits.hits.map(({ _source: { timestamp, value } }) => {
+  // `==` also finds times and a record's own fields, but not every name can stand before it. The alert fires anyway.
+  const equal = conditionsOf(labels).map((query) => ({ chronik_query: { query } }));
+  const hits = exact.length > 0 ? exact : await hitsOf(equal).catch(() => []);
+  return hits.map(({ _source: { timestamp, value } }) => {
     const message = isObject(value) ? MESSAGE_FIELDS.map((name) => value[name]).find((each) => each) : undefined;
     const line = `${new Date(timestamp).toJSON()} ${textOf(message ?? value)}`;
     return line
@@ -193,15 +240,31 @@ async function linesOf(run: Run, { labels }: Change): Promise<string[]> {
   });
 }
 
-/** The records have no matching lines, since those who read them may not be allowed to read the lines. */
-function changeRows({ name, definition }: SavedQuery, changes: readonly Change[], atMs: number): Row[] {
+/**
+ * The records have no matching lines, since those who read them may not be allowed to read the lines. All users share
+ * the default topic, and a right to it says nothing about their topics, so it gets only what the metrics show too.
+ */
+function changeRows({ name, definition, owner }: SavedQuery, changes: readonly Change[], atMs: number): Row[] {
+  const isShared = definition.into === undefined && owner.name !== ANONYMOUS;
   return (isAlert(definition) ? changes : []).map(({ state, labels, value, sinceMs, message }) => {
     const [time, since] = [atMs, sinceMs].map((ms) => new Date(ms).toJSON());
-    return { key: name, value: JSON.stringify({ alert: name, state, labels, value, time, since, message }) };
+    const details = isShared ? {} : { labels, value, message };
+    return { key: name, value: JSON.stringify({ alert: name, state, time, since, ...details }) };
   });
 }
 
-function noticesOf({ definition, progress }: SavedQuery, changes: readonly Change[], atMs: number): Commit['notices'] {
-  const receivers = changes.length === 0 ? [] : (definition.notify ?? []);
-  return receivers.map((receiver) => ({ receiver, serial: progress.serial + 1, atMs, changes }));
+/** A receiver that was added since the last run gets what the others already know, once the query is not muted. */
+function withNotices(
+  { definition: { notify = [] }, mutedUntilMs }: SavedQuery,
+  progress: Progress,
+  news: readonly Change[],
+  atMs: number,
+): Pick<Commit, 'progress' | 'notices'> {
+  const isKnown = (receiver: string): boolean => progress.receivers?.includes(receiver) === true;
+  const receivers = mutedUntilMs === null ? notify : notify.filter(isKnown);
+  const notices = receivers.flatMap((receiver) => {
+    const changes = isKnown(receiver) ? news : lasting(progress);
+    return changes.length === 0 ? [] : { receiver, serial: progress.serial, atMs, changes };
+  });
+  return { progress: { ...progress, receivers }, notices };
 }

@@ -137,8 +137,8 @@ export class Job {
     const isEmpty = commit.output === undefined && commit.notices.length === 0;
     const isIdle = isEmpty && isDeepStrictEqual([unchanged, commit.reads], [query.progress, query.reads]);
     if (!isIdle && !(await this.#context.host.ownNode.ask('commitRun', commit))) return false;
-    const kept =
-      commit.progress.error !== undefined && this.#latest?.serial === serial ? this.#latest : commit.progress;
+    const hasFailed = commit.progress.error !== undefined && commit.progress.lastMs === lastMs;
+    const kept = hasFailed && this.#latest?.serial === serial ? this.#latest : commit.progress;
     this.#latest = { ...kept, serial: isIdle ? serial : commit.progress.serial };
     return true;
   }
