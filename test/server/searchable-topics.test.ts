@@ -78,6 +78,7 @@ test('topics with searchable=true and a replica on this node are indexed', () =>
     revision: '0.0',
     isExact: true,
     isCompacted: false,
+    hasIds: false,
     readable: { from: 3, to: 9 },
     analyzer: 'standard',
   };
