@@ -13,12 +13,16 @@ const RECORDS = 90;
 const ODD = ['null', '1.0', '1e3', '-0', '2.5', 'true', '"2026-01-31"', '"é\\n"', '""'];
 const DIGITS = '12345678901234567890';
 const NESTED = ['[]', '[1]', '{}', '{"a":1}', '"\\ud83d"'];
+const DOTTED = new Map([
+  [45, ',"time.x":null'],
+  [70, ',"line.x":1'],
+]);
 
 async function filled(folder: string, dice: Dice): Promise<MemoryLog> {
   const log = new MemoryLog(folder);
   for (let at = 0; at < RECORDS; at++) {
     const odd = dice.pick([...ODD, ...(at < 30 ? [] : [DIGITS]), ...(at < 60 ? [] : NESTED)]);
-    const text = `{"line":"n ${at}","time":"2026-01-31T12:00:0${at % 9}Z","odd":${odd},"pod":{"name":"p${at % 3}","odd":${odd}}${at === 70 ? ',"line.x":1' : ''}}`;
+    const text = `{"line":"n ${at}","time":"2026-01-31T12:00:0${at % 9}Z","odd":${odd},"pod":{"name":"p${at % 3}","odd":${odd}}${DOTTED.get(at) ?? ''}}`;
     const names = [...(at % 2 === 0 ? ['__document'] : []), ...(at % 4 === 0 ? ['__id'] : [])];
     log.records.push({
       value: Buffer.from(text),
@@ -41,7 +45,9 @@ test('hits from columns equal those from records, and plain fields need no recor
       assert.deepEqual(findings.hits, loop.findings().hits, JSON.stringify(_source));
       return log.fetchedCount;
     };
-    for (const source of [false, ['time', 'pod.name'], ['value.time']]) assert.equal(await fetchedFor(source), 0);
+    assert.equal(await fetchedFor(false), 0);
+    // The part with the null comes from the log.
+    for (const source of [['time', 'pod.name'], ['value.time']]) assert.equal(await fetchedFor(source), 30);
     for (const source of [['line'], ['odd'], ['pod.odd']]) assert.ok((await fetchedFor(source)) < RECORDS);
     for (const source of [true, ['pod'], ['none'], ['l*'], ['offset']]) assert.equal(await fetchedFor(source), RECORDS);
   }));

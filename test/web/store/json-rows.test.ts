@@ -67,8 +67,8 @@ function jsonOf(dice: Dice, depth = 0): string {
 }
 
 function contentOf(rows: RecordRows) {
-  return [...eachShape(rows.shape)].map(([path, { columns, gap, isAltered, hasDots }]) => [
-    [path, gap, isAltered, hasDots],
+  return [...eachShape(rows.shape)].map(([path, { columns, gap, isAltered, hasDots, hasDottedNulls }]) => [
+    [path, gap, isAltered, hasDots, hasDottedNulls],
     VALUE_KINDS.filter((kind) => columns[kind]).map((kind) => {
       const { values, ...levels } = rows.dataOf(path, kind);
       return [kind, levels, values instanceof Texts ? values.encoded : values];

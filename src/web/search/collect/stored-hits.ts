@@ -82,8 +82,8 @@ function isPlain(root: Shape<Chunk>, path: readonly string[]): boolean {
   let shape: Shape<Chunk> | undefined = root;
   for (const name of path) {
     const isNamed = (other: string): boolean => other.startsWith(`${name}.`);
-    if (shape.gap !== undefined || shape.item !== undefined || shape.fields?.some(([other]) => isNamed(other)))
-      return false;
+    if (shape.gap !== undefined || shape.item !== undefined) return false;
+    if (shape.hasDottedNulls || shape.fields?.some(([other]) => isNamed(other))) return false;
     shape = shapeAt(shape, [name]);
     if (shape === undefined) return true;
   }

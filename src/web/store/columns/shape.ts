@@ -34,6 +34,8 @@ export interface Shape<Column = Digits> {
   isAltered?: true;
   /** One of its names has a dot, so a search can take it for a part of another. */
   hasDots?: true;
+  /** A name with a dot had the value null, of which columns keep no trace. */
+  hasDottedNulls?: true;
   /** Some of the times in `micros` name their zone. */
   hasZones?: true;
 }
@@ -70,6 +72,7 @@ export function commonShape(shapes: readonly Shape[], isLimited: boolean): Shape
     const common: Shape = { columns: commonColumns(all) };
     if (all.some(({ isAltered }) => isAltered)) common.isAltered = true;
     if (all.some(({ hasDots }) => hasDots)) common.hasDots = true;
+    if (all.some(({ hasDottedNulls }) => hasDottedNulls)) common.hasDottedNulls = true;
     const partial = new Set(all.filter(({ gap }) => gap === 'names'));
     if (partial.size > 0) common.gap = 'names';
     const named = all.flatMap((parent) => (parent.fields ?? []).map(([name, shape]) => ({ parent, name, shape })));

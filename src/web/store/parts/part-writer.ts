@@ -105,12 +105,17 @@ class Layout {
     this.result = { shape, dataBytes: this.#bytes };
   }
 
-  #field({ columns, fields, item, gap, isAltered, hasDots }: Shape<unknown>, path: Path, group: Group): Shape<Chunk> {
+  #field(
+    { columns, fields, item, gap, isAltered, hasDots, hasDottedNulls }: Shape<unknown>,
+    path: Path,
+    group: Group,
+  ): Shape<Chunk> {
     const shape: Shape<Chunk> = {
       columns: {},
       ...(gap && { gap }),
       ...(isAltered && { isAltered }),
       ...(hasDots && { hasDots }),
+      ...(hasDottedNulls && { hasDottedNulls }),
     };
     const add = (kind: Kind, data: ColumnData, hasTerms = false): void => {
       shape.columns[kind] = this.#column(path, kind, data, group, hasTerms);

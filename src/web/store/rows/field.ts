@@ -69,6 +69,7 @@ export class Field implements Shape<Cells> {
   gap?: 'all' | 'names';
   isAltered?: true;
   hasDots?: true;
+  hasDottedNulls?: true;
   readonly byName = new Map<string, Field>();
   /** The lengths of the field's lists. */
   readonly lists = new Cells();

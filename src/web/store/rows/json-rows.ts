@@ -27,6 +27,7 @@ const KINDS = ['string', 'integer', 'double', 'boolean', 'object'] as const;
 /** A name in an object, or the items of a list. Unlike a field, it exists even if all of its values are null. */
 class Name {
   readonly text: string;
+  readonly hasDot: boolean;
   /** With its quotes. */
   readonly bytes: DataView;
   readonly length: number;
@@ -47,6 +48,7 @@ class Name {
 
   constructor(parent: Name | undefined, text: string, isItem = false) {
     this.text = text;
+    this.hasDot = text.includes('.');
     this.bytes = viewOf(Buffer.from(`"${text}"`));
     this.length = this.bytes.byteLength;
     this.deleteMark = codeOf(DELETE_MARKS.find(({ field }) => field === text)?.text ?? '\0');
@@ -128,7 +130,8 @@ export class JsonRows {
   /** Each of these methods returns the position behind what it has read. */
   #value(name: Name, bytes: Buffer, at: number, last: number): number {
     const first = bytes[at]!;
-    if (first === NULL[0]) return after(NULL, bytes, at, last);
+    if (first === NULL[0])
+      return name.hasDot && name.parent!.field!.hasDottedNulls !== true ? GIVEN_UP : after(NULL, bytes, at, last);
     name.field ??= name.parent!.item === name ? name.parent!.field!.item : name.parent!.field!.byName.get(name.text);
     if (name.field === undefined || name.field.gap === 'all' || this.#count >= NOTES_MAX) return GIVEN_UP;
     if (first === QUOTE) return this.#string(name, bytes, at, last);

@@ -158,6 +158,7 @@ export class RowBuilder {
     this.#addNumber(field, 'object', 1, slot);
     for (const name in object) {
       const value = object[name];
+      if (value === null && name.includes('.')) field.hasDottedNulls = true;
       if (value === null || value === undefined) continue;
       let own = field.byName.get(name);
       if (own === undefined) {
