@@ -32,7 +32,7 @@ export class Varints {
   }
 }
 
-/** The postings of a term, as places in its block. */
+/** The postings of a term, as places in its block. Callers must not change what it returns. */
 export class Postings {
   readonly #block: Uint8Array;
   /** The number of texts in the column. */
@@ -44,6 +44,11 @@ export class Postings {
   readonly #hasPositions: boolean;
   /** -1 without overflow. */
   readonly #overflowAt: number;
+  /** Set while it keeps what it decodes. */
+  #reserve: ((bytes: number) => void) | undefined;
+  #decodedBytes = 0;
+  #set: TextSet | undefined;
+  #frequencies: Frequencies | undefined;
 
   constructor(
     block: Uint8Array,
@@ -65,7 +70,25 @@ export class Postings {
 
   /** The memory that it keeps from being freed. */
   get sizeBytes(): number {
-    return this.#block.buffer.byteLength;
+    return this.#block.buffer.byteLength + this.#decodedBytes;
+  }
+
+  /** Has it keep what it decodes, and tell `reserve` of all its memory, until `release`. */
+  keep(reserve: (bytes: number) => void): void {
+    this.#reserve = reserve;
+    reserve(this.sizeBytes);
+  }
+
+  release(): void {
+    this.#reserve?.(-this.sizeBytes);
+    this.#reserve = undefined;
+  }
+
+  #mayKeep(bytes: number): boolean {
+    if (this.#reserve === undefined) return false;
+    this.#decodedBytes += bytes;
+    this.#reserve(bytes);
+    return true;
   }
 
   /** The position that the term has in all of its texts, as the words of a log's template do. */
@@ -74,20 +97,25 @@ export class Postings {
   }
 
   addTo(set: TextSet): TextSet {
-    if (isBitmap(this.count, this.#textCount)) addBitmap(set, this.#bitmap());
+    // Few gaps are decoded faster than a whole set is added.
+    if (this.#reserve !== undefined && this.count > set.length / 4) addSet(set, this.textSet());
+    else if (isBitmap(this.count, this.#textCount)) addBitmap(set, this.#bitmap());
     else addGaps(set, new Varints(this.#block, this.#textsAt), this.count);
     return set;
   }
 
   textSet(): TextSet {
+    if (this.#set !== undefined) return this.#set;
     const set = newTextSet(this.#textCount);
-    if (!isBitmap(this.count, this.#textCount)) return this.addTo(set);
-    new Uint8Array(set.buffer).set(this.#bitmap());
+    if (isBitmap(this.count, this.#textCount)) new Uint8Array(set.buffer).set(this.#bitmap());
+    else addGaps(set, new Varints(this.#block, this.#textsAt), this.count);
+    if (this.#mayKeep(set.byteLength)) this.#set = set;
     return set;
   }
 
   /** In ascending order. */
   texts(): Int32Array {
+    if (this.#frequencies !== undefined) return this.#frequencies.texts;
     if (isBitmap(this.count, this.#textCount)) return textsInSet(this.textSet(), this.count);
     const texts = new Int32Array(this.count);
     const gaps = new Varints(this.#block, this.#textsAt);
@@ -96,6 +124,13 @@ export class Postings {
   }
 
   frequencies(): Frequencies {
+    if (this.#frequencies !== undefined) return this.#frequencies;
+    const found = this.#decodeFrequencies();
+    if (this.#mayKeep(found.texts.byteLength + (found.counts?.byteLength ?? 0))) this.#frequencies = found;
+    return found;
+  }
+
+  #decodeFrequencies(): Frequencies {
     if (this.#overflowAt < 0) return { texts: this.texts(), counts: undefined };
     const counts = new Float64Array(this.count).fill(1);
     const [block, first] = [this.#block, this.#positionsAt];
@@ -111,7 +146,7 @@ export class Postings {
 
   /** Calls `visit` for each occurrence in the texts of a set, in the order of texts and positions. */
   eachOccurrence(within: TextSet, visitor: { visit(text: number, position: number): void }): void {
-    const texts = this.texts();
+    const texts = this.#reserve === undefined ? this.texts() : this.frequencies().texts;
     const [block, first, step] = [this.#block, this.#positionsAt, Number(this.#hasPositions)];
     const overflow = new Varints(block, this.#overflowAt);
     for (let index = 0; index < texts.length; index++) {
@@ -132,6 +167,10 @@ export class Postings {
   #bitmap(): Uint8Array {
     return this.#block.subarray(this.#textsAt, this.#positionsAt);
   }
+}
+
+function addSet(set: TextSet, other: TextSet): void {
+  for (let at = 0; at < other.length; at++) set[at]! |= other[at]!;
 }
 
 function addBitmap(set: TextSet, bitmap: Uint8Array): void {

@@ -12,6 +12,8 @@ import { compareBytes } from './sorting.ts';
 
 /** Consecutive blocks are read in pieces of about this size. */
 const PIECE_BYTES = 65_536;
+/** The postings of this many terms of a column stay in memory, since most searches repeat the words of others. */
+const KEPT_MAX = 64;
 /** Sorts behind each byte of UTF-8. */
 const BEHIND_ALL = Buffer.of(0xff);
 
@@ -44,6 +46,8 @@ export class Terms {
   readonly #storedLengths: Chunk['lengths'];
   #lengths: Uint8Array | Int32Array | undefined;
   #onlyBlock: Buffer | undefined;
+  /** By term, the oldest first. */
+  readonly #kept = new Map<string, Postings>();
 
   constructor({ terms, lengths, dictionary, values }: Chunk, owner: TermsOwner) {
     this.#owner = owner;
@@ -74,7 +78,21 @@ export class Terms {
   }
 
   postingsOf(term: string): Postings | undefined {
-    const wanted = bytesOf(term);
+    const known = this.#kept.get(term);
+    if (known !== undefined) return known;
+    const postings = this.#find(bytesOf(term));
+    if (postings === undefined || this.#onlyBlock !== undefined) return postings;
+    if (this.#kept.size === KEPT_MAX) {
+      const [oldest, its] = this.#kept.entries().next().value!;
+      this.#kept.delete(oldest);
+      its.release();
+    }
+    this.#kept.set(term, postings);
+    postings.keep(this.#owner.reserve);
+    return postings;
+  }
+
+  #find(wanted: Buffer): Postings | undefined {
     if (this.#lacks(wanted)) return undefined;
     const block = this.#blocksUpTo(wanted) - 1;
     return block < 0 ? undefined : new BlockCursor(this.#block(block), this.textCount).find(wanted);
