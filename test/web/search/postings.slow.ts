@@ -108,6 +108,7 @@ for (let seed = firstSeed(); seed < firstSeed() + seedCount(1); seed++)
     test(`postings give the matches, statistics and scores of a plain loop (${analyzer}, seed ${seed})`, () =>
       withFolder(async (folder) => {
         const dice = new Dice(seed + analyzer.length);
+        const countDice = new Dice(seed);
         const log = new MemoryLog(folder);
         log.facts = { analyzer };
         log.append(Array.from({ length: RECORDS }, (_, at) => recordOf(dice, at)));
@@ -115,8 +116,9 @@ for (let seed = firstSeed(); seed < firstSeed() + seedCount(1); seed++)
         const documents = log.records.map((_, offset) => log.document(offset)!);
         let [found, skipping] = [0, 0];
         for (let round = 0; round < REQUESTS; round++) {
+          const field = dice.pick(FIELDS);
           const body: Record<string, unknown> = {
-            query: queryOf(dice, dice.pick(FIELDS)),
+            query: queryOf(dice, field),
             sort: dice.pick(SORTS),
             size: dice.pick([1, 5, 100]),
             track_total_hits: dice.chance(50),
@@ -140,6 +142,14 @@ for (let seed = firstSeed(); seed < firstSeed() + seedCount(1); seed++)
           ];
           assert.deepEqual([rest, hitsOf(findings)], [[], hitsOf(expected)], title);
           if (isComplete) assert.equal(findings.total, expected.total, title);
+          // A count makes no list of rows, and subtracts the matches of a negation.
+          const unwanted = queryOf(countDice, field);
+          for (const query of [body['query'], { bool: { filter: body['query'], must_not: unwanted } }]) {
+            const counting = { query, size: 0, track_total_hits: true };
+            const plain = new Tally(compileRequest(counting, 0, { analyzer }));
+            for (const document of documents) plain.add(document);
+            assert.equal((await log.search(counting)).findings.total, plain.total, JSON.stringify(counting));
+          }
           found += Number(expected.total > 0);
           skipping += Number(!isComplete && hasScores);
         }

@@ -1,7 +1,7 @@
 import { type Leaf, numberOf } from '../../values/index.ts';
 import { listOf, type Options } from '../request/json-object.ts';
-import { countCodes } from '../table/groups.ts';
 import type { Numbers } from '../table/numbers.ts';
+import { countCodes } from '../table/rows.ts';
 import { type Aggregation, aggregation } from './aggregation.ts';
 import {
   addCounted,

@@ -1,8 +1,8 @@
 import { maxOf } from '../../../base/index.ts';
 import { grown, Texts, TextTable } from '../../store/index.ts';
 import type { FieldTexts } from '../table/field-texts.ts';
-import { countCodes } from '../table/groups.ts';
 import type { Rows } from '../table/rows.ts';
+import { countCodes } from '../table/rows.ts';
 import type { Table } from '../table/table.ts';
 import type { Vector } from '../table/vector.ts';
 

@@ -13,7 +13,7 @@ import { offsetCount, type ScanRange } from '../../scan/index.ts';
 import { type Document, idOf, type Place, toDocument } from '../document/document.ts';
 import { findField } from '../document/field.ts';
 import { needsOf } from '../document/needs.ts';
-import { possibleRows } from '../query/clause.ts';
+import { countRows, possibleRows } from '../query/clause.ts';
 import { RawCheck } from '../query/raw-check.ts';
 import { compileTask, type SearchRequest } from '../request/search-request.ts';
 import type { SearchTask } from '../request/task.ts';
@@ -121,6 +121,7 @@ class SearchCollector implements Collector<Findings> {
     const { clause, needed, mayReadAll } = this.#request;
     const all = table.rowsIn(from, to);
     if (isExact && this.#isOutscored(table, from)) return true;
+    if (isExact && this.#count(table, all)) return true;
     const found = this.#reader!.repeatable(() => possibleRows(clause, table, all));
     const lacksValues =
       avoidsGaps.has(this.#task) && (mayReadAll ? [findField('*')] : needed).some((field) => table.lacks(field));
@@ -134,6 +135,18 @@ class SearchCollector implements Collector<Findings> {
       if (!(error instanceof GapError)) throw error;
       avoidsGaps.add(this.#task);
       throw new StartAgain(error.message);
+    }
+  }
+
+  /** False unless the number of matches is all that the request needs of the table, and its columns decide that. */
+  #count(table: Table, rows: Rows): boolean {
+    if (!this.#tally.needsOnlyCount || table.source.description.undecoded.value !== undefined) return false;
+    try {
+      this.#tally.addCount(this.#reader!.repeatable(() => countRows(this.#request.clause, table, rows)));
+      return true;
+    } catch (error) {
+      if (error instanceof GapError) return false;
+      throw error;
     }
   }
 

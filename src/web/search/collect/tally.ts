@@ -93,6 +93,16 @@ export class Tally {
     return this.#missesUndecoded !== undefined;
   }
 
+  /** Whether `addCount` may replace `addRows`. */
+  get needsOnlyCount(): boolean {
+    const { size, aggregations, hasScores, marks, collectsPlaces } = this.#request;
+    return size === 0 && aggregations.isEmpty && !hasScores && marks === undefined && !collectsPlaces;
+  }
+
+  addCount(matches: number): void {
+    this.#total += matches;
+  }
+
   /** Notes the rows, matching or not, whose values cannot be decoded. */
   noteUndecodedRows(table: Table, rows: Rows): void {
     if (this.readsValues) for (const [document, reason] of table.undecoded(rows)) this.#noteUndecoded(document, reason);

@@ -56,6 +56,8 @@ export interface Clause {
   readonly prefilter: Prefilter;
   /** Finds the rows that `score` would accept, a column at a time. See `selectRows`. */
   readonly select?: ((table: Table, rows: Rows) => Rows) | undefined;
+  /** The number of the rows that `select` finds, for a clause without `field`. See `countRows`. */
+  readonly count?: ((table: Table, rows: Rows) => number) | undefined;
   /** Set if the clause tests only the values of this field. Its prefilter can then be evaluated for each text of a column. */
   readonly field?: Field | undefined;
   readonly marks: readonly Mark[];
@@ -104,6 +106,14 @@ export function selectRows({ select, score, prefilter }: Clause, table: Table, r
   return (
     select?.(table, rows) ?? table.candidates(prefilter, rows).filter((row) => score(table.document(row)) !== NO_MATCH)
   );
+}
+
+/** The number of rows that match. Where terms decide, no list of these rows is made. */
+export function countRows(clause: Clause, table: Table, rows: Rows): number {
+  if (rows.length === 0) return 0;
+  const found = clause.field && table.onlyTexts(clause.field)?.countByTerms(clause.prefilter, rows);
+  if (found !== undefined) return found.sure + selectRows(clause, table, found.doubtful).length;
+  return clause.count?.(table, rows) ?? selectRows(clause, table, rows).length;
 }
 
 /** As `selectRows`, or the rows that can match if the table lacks values that decide. */

@@ -6,6 +6,7 @@ import {
   type Clause,
   type ColumnScore,
   ceilingOf,
+  countRows,
   everything,
   NO_MATCH,
   NOTHING,
@@ -251,12 +252,22 @@ export function boolClause(parts: BoolParts): Clause {
     ceiling: (table) => ceilingOf(scored, table),
   };
   const positive = must.length === 0 && should.length > 0 ? wanted : shouldMin === 0 ? required : scored;
+  const needed = must.length + shouldMin === 0 && filter.length > 0 ? filter : [...filter, positive];
+  const select: Select = (table, rows) => {
+    const found = allOf(needed, table, rows);
+    return without(found, anyOf(mustNot, table, found));
+  };
+  const last = needed.at(-1)!;
+  let excluded: Clause | undefined;
   return {
     score: withColumns(score, columns),
     prefilter: and(prefilters),
-    select(table, rows) {
-      const found = allOf([...filter, positive], table, rows);
-      return without(found, anyOf(mustNot, table, found));
+    select,
+    count(table, rows) {
+      if (mustNot.length > 0) excluded ??= atLeast([last, atLeast(mustNot, 1)], 2);
+      if (excluded !== undefined && excluded.field === undefined) return select(table, rows).length;
+      const left = allOf(needed.slice(0, -1), table, rows);
+      return countRows(last, table, left) - (excluded === undefined ? 0 : countRows(excluded, table, left));
     },
     field: filter.length + mustNot.length === 0 ? positive.field : undefined,
     marks: [...must, ...filter, ...should].flatMap(({ marks }) => marks),

@@ -157,9 +157,3 @@ function dropRepeats(owners: Int32Array, groups: Int32Array, groupCount: number)
     lastRows[group] = owners[index]!;
   }
 }
-
-export function countCodes(positions: Int32Array, codes: Uint8Array | Uint16Array, size: number): Int32Array {
-  const counts = new Int32Array(size);
-  for (let at = 0; at < positions.length; at++) counts[codes[positions[at]!]!]!++;
-  return counts;
-}

@@ -90,3 +90,10 @@ export function sortedByGroup(
   for (let index = 0; index < groups.length; index++) sorted[ends[groups[index]!]!++] = rows[index]!;
   return { sorted, ends };
 }
+
+/** How often each code occurs at the positions. */
+export function countCodes(positions: Int32Array, codes: Uint8Array | Uint16Array, size: number): Int32Array {
+  const counts = new Int32Array(size);
+  for (let at = 0; at < positions.length; at++) counts[codes[positions[at]!]!]!++;
+  return counts;
+}

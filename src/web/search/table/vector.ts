@@ -26,6 +26,7 @@ import { type Interval, intervalsOf, isAlways } from './narrowing.ts';
 import { NumberColumn } from './number-column.ts';
 import { between, type Numbers } from './numbers.ts';
 import {
+  countCodes,
   firstFrom,
   intersection,
   isRun,
@@ -82,6 +83,8 @@ export class Vector {
   #matcher: TermMatcher | undefined;
   #numbers: NumberColumn | undefined;
   #byCode: ReturnType<typeof sortedByGroup> | undefined;
+  /** The number of values with each code. */
+  #codeCounts: Int32Array | undefined;
   #passes = 0;
   readonly #notes = new Map<string, Float64Array>();
   #known: Leaf[] | undefined;
@@ -315,6 +318,22 @@ export class Vector {
     return { sure: this.rowsWith(sure, rows), doubtful: this.rowsWith(setWithout(possible, sure), rows) };
   }
 
+  /** As `selectByTerms`, with only the number of the sure rows. */
+  countByTerms(prefilter: Prefilter, rows: Rows): { readonly sure: number; readonly doubtful: Rows } {
+    const { possible, sure } = this.#termMatcher.matches(prefilter);
+    return { sure: this.#countWith(sure, rows), doubtful: this.rowsWith(setWithout(possible, sure), rows) };
+  }
+
+  #countWith(texts: TextSet, rows: Rows): number {
+    if (texts === NO_TEXTS || rows.length < this.#owner.rowCount) return this.rowsWith(texts, rows).length;
+    if (this.#chunk.dictionary === undefined) return sizeOfSet(texts);
+    if (this.#codeCounts === undefined) {
+      this.#codeCounts = countCodes(firstNumbers(this.count), this.codes!, this.distinctCount);
+      this.#owner.reserve(this.#codeCounts.byteLength);
+    }
+    return sumOfSet(texts, this.#codeCounts);
+  }
+
   /** Those of the rows that have one of the texts. */
   rowsWith(texts: TextSet, rows: Rows): Rows {
     const size = sizeOfSet(texts);
@@ -330,7 +349,7 @@ export class Vector {
       );
     }
     const inverted =
-      codes !== undefined && this.#isSortedByCode(rows) ? this.#invertedRows(textsInSet(texts, size), rows) : undefined;
+      codes !== undefined && this.#isSortedByCode(rows) ? this.#invertedRows(texts, size, rows) : undefined;
     if (inverted !== undefined) return inverted;
     if (codes !== undefined && this.#isOneForEachRow && isRun(rows))
       return runWith(texts, codes, rows[0]!, rows.length);
@@ -394,12 +413,17 @@ export class Vector {
   }
 
   /** Takes the rows of some texts from `rowsByText`. Undefined if a pass over the codes of `rows` costs less. */
-  #invertedRows(texts: Int32Array, rows: Rows): Rows | undefined {
+  #invertedRows(texts: TextSet, size: number, rows: Rows): Rows | undefined {
     const { sorted, ends } = this.#byCode!;
-    if (texts.length === 1 && this.hasPlainTexts)
-      return intersection(rows, sorted.subarray(ends[texts[0]! - 1] ?? 0, ends[texts[0]!]));
-    if (texts.length > rows.length || countInverted(texts, ends) > rows.length / 2) return undefined;
-    return intersection(rows, textsInSet(markInverted(texts, sorted, ends, newTextSet(this.#owner.rowCount))));
+    if (size === 1 && this.hasPlainTexts) {
+      const text = textsInSet(texts, size)[0]!;
+      return intersection(rows, sorted.subarray(ends[text - 1] ?? 0, ends[text]));
+    }
+    if (size > rows.length / 2) return undefined;
+    const marked = newTextSet(this.#owner.rowCount);
+    return markInverted(texts, sorted, ends, marked, rows.length / 2)
+      ? intersection(rows, textsInSet(marked))
+      : undefined;
   }
 
   /** Sorting the rows by their codes costs about three passes over the column, so it waits until these were made. */
@@ -467,24 +491,29 @@ export class Vector {
 // Each loop is a function of its own, which the compiler optimizes for just that loop. Conditions are added instead of
 // branched on, because the processor cannot predict them.
 
-function countInverted(texts: Int32Array, ends: Int32Array): number {
-  let count = 0;
-  for (let index = 0; index < texts.length; index++) {
-    const text = texts[index]!;
-    count += ends[text]! - (text === 0 ? 0 : ends[text - 1]!);
-  }
-  return count;
+function sumOfSet(texts: TextSet, counts: Int32Array): number {
+  let sum = 0;
+  for (let at = 0; at < texts.length; at++)
+    for (let bits = texts[at]!; bits !== 0; bits &= bits - 1) sum += counts[32 * at + 31 - Math.clz32(bits & -bits)]!;
+  return sum;
 }
 
-function markInverted(texts: Int32Array, sorted: Int32Array, ends: Int32Array, rows: TextSet): TextSet {
-  for (let index = 0; index < texts.length; index++) {
-    const text = texts[index]!;
-    for (let at = text === 0 ? 0 : ends[text - 1]!, end = ends[text]!; at < end; at++) {
-      const row = sorted[at]!;
-      rows[row >> 5]! |= 1 << row;
+/** Marks the rows of the texts. Returns false as soon as they are more than `countMax`. */
+function markInverted(texts: TextSet, sorted: Int32Array, ends: Int32Array, rows: TextSet, countMax: number): boolean {
+  let count = 0;
+  for (let cell = 0; cell < texts.length; cell++)
+    for (let bits = texts[cell]!; bits !== 0; bits &= bits - 1) {
+      const text = 32 * cell + 31 - Math.clz32(bits & -bits);
+      const start = text === 0 ? 0 : ends[text - 1]!;
+      const end = ends[text]!;
+      count += end - start;
+      if (count > countMax) return false;
+      for (let at = start; at < end; at++) {
+        const row = sorted[at]!;
+        rows[row >> 5]! |= 1 << row;
+      }
     }
-  }
-  return rows;
+  return true;
 }
 
 function runWith(texts: TextSet, codes: Uint8Array | Uint16Array, first: number, length: number): Rows {
