@@ -40,6 +40,33 @@ suite('declared types', () => {
     assert.deepEqual(Object.keys(body.fields['service.name']), ['keyword']);
   });
 
+  test('a term that is a value, and a word of another, gets a warning unless the field has a type', async () => {
+    await put('/_index_template/calls', {
+      index_patterns: 'calls',
+      template: { mappings: { properties: { whole: { type: 'keyword' }, words: { type: 'text' } } } },
+    });
+    await ship(
+      'calls',
+      SERVICES.map((name) => ({ whole: name, words: name, plain: name })),
+    );
+    const warningsOf = async (query: object) => (await search('calls', { query })).warnings;
+    for (const query of [
+      { term: { plain: 'frontend' } },
+      { bool: { must_not: { terms: { plain: ['a', 'frontend'] } } } },
+    ])
+      assert.match(
+        String(await warningsOf(query)),
+        /"frontend" also matches as a word of "frontend-proxy".* plain\.keyword/,
+      );
+    for (const term of [
+      { whole: 'frontend' },
+      { words: 'frontend' },
+      { 'plain.keyword': 'frontend' },
+      { plain: 'cart' },
+    ])
+      assert.equal(await warningsOf({ term }), undefined, JSON.stringify(term));
+  });
+
   test('a rule for strings makes keywords, and leaves dates and numbers their order', async () => {
     const rules = [
       { text: { path_match: 'message', mapping: { type: 'text' } } },

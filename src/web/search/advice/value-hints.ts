@@ -1,6 +1,6 @@
 // Fields have no mapping, so only their values show that a comparison does not mean what it seems to.
 
-import { dateOf, type Leaf, numberOf } from '../../values/index.ts';
+import { dateOf, type Leaf, numberOf, wordsOf } from '../../values/index.ts';
 import type { Field } from '../document/field.ts';
 import type { QueryHint } from './hints.ts';
 
@@ -38,5 +38,31 @@ export function longKeysHint(keys: readonly Leaf[]): QueryHint | undefined {
   if (!keys.some((key) => typeof key === 'string' && EIGHT_BYTES_IN_BASE64.test(key))) return undefined;
   return {
     text: 'Binary keys of 8 bytes are compared as long numbers. A range misses the few large ones whose bytes are also text: compare a field of the value instead, or the key with one number.',
+  };
+}
+
+/** The values that are also a word of a longer value, each with such a value. */
+export function ambiguousTerms(leaves: readonly Leaf[]): Map<string, string> {
+  const texts = new Set(leaves.filter((leaf) => typeof leaf === 'string'));
+  const found = new Map<string, string>();
+  for (const text of texts) {
+    const words = wordsOf(text);
+    for (const word of words.length > 1 ? words : [])
+      if (texts.has(word) && !found.has(word)) found.set(word, text.slice(0, SHOWN_MAX));
+  }
+  return found;
+}
+
+/** For `term` or `terms` on a field without a declared type. `ambiguous`: see `ambiguousTerms`. */
+export function termHint(
+  asked: string,
+  terms: ReadonlySet<string>,
+  ambiguous: ReadonlyMap<string, string>,
+): QueryHint | undefined {
+  const found = ambiguous.entries().find(([term]) => terms.has(term));
+  if (found === undefined) return undefined;
+  const [term, longer] = found.map((text) => JSON.stringify(text));
+  return {
+    text: `${asked} has no declared type, so the term ${term} also matches as a word of ${longer}. For whole values only, write ${asked}.keyword, or declare the field a keyword.`,
   };
 }

@@ -8,6 +8,8 @@ export interface Compared {
   readonly asTimes: Set<string>;
   /** It compares the key with a range of numbers. */
   hasKeyRange: boolean;
+  /** The operands of `term` and `terms`, by field as the request writes it. */
+  readonly terms: Map<string, Set<string>>;
   /** Sentences about operands that probably mean something else. */
   readonly doubts: Set<string>;
 }
@@ -18,7 +20,7 @@ export class RequestFields {
   readonly asked = new Set<string>();
   /** Some records need all their fields, which are then read on demand. */
   mayReadAll = false;
-  readonly compared: Compared = { asTimes: new Set(), hasKeyRange: false, doubts: new Set() };
+  readonly compared: Compared = { asTimes: new Set(), hasKeyRange: false, terms: new Map(), doubts: new Set() };
   readonly #formerNames: FormerNames;
   readonly #types: FieldTypes;
   readonly #needed = new Map<string, Field>();

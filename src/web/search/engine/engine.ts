@@ -1,3 +1,4 @@
+import { setImmediate } from 'node:timers/promises';
 import { memoryPlan } from '../../../config/index.ts';
 import { toJson } from '../../../decoding/index.ts';
 import { FairLimiter, type WebServices } from '../../api/index.ts';
@@ -59,15 +60,19 @@ export class SearchEngine {
     const nowMs = Date.now();
     const { aggregationBytesMax } = memoryPlan(services.config);
     const { body, pit } = splitPointInTime(given, expression);
-    const request = compileRequest(body, nowMs, { aggregationBytesMax });
     // Most searches name one topic. Asking for its store beside its metadata saves a round trip.
-    const stored = request.isCurrent ? undefined : this.pool?.partitionsOf(expression);
-    const [chosen, setups] = await Promise.all([
+    const stored = this.pool?.partitionsOf(expression);
+    const asking = Promise.all([
       pit === undefined
         ? chosenTopics(services.kafka, expression, { ...choice, needsRead: true })
         : sameTopics(services.kafka, pit.topics),
       services.host.shared.get(sharedSetups).current(),
     ]);
+    // The request is compiled while the server answers. Its own mistakes are reported first.
+    asking.catch(() => {});
+    await setImmediate();
+    const request = compileRequest(body, nowMs, { aggregationBytesMax });
+    const [chosen, setups] = await asking;
     const topics = await withRecords(services.kafka, chosen);
     const running = new RunningSearch({
       services,
@@ -98,7 +103,7 @@ export class SearchEngine {
       const advice = [
         ...(found === undefined ? visibleHints(request.typed) : [found]),
         ...[...request.compared.doubts].map((text) => ({ text })),
-        ...(await this.#sampled.hints(services, topics, request, signal)),
+        ...(await this.#sampled.hints(services, topics, running, signal)),
       ];
       running.advice = { ...warningsOf(advice), hints };
     };

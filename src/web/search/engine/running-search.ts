@@ -31,6 +31,7 @@ import { findMarks, type Marks, type StoredPartition } from '../../store/index.t
 import type { QueryWarnings } from '../advice/query-warnings.ts';
 import { aggregationsTooLarge } from '../aggregations/entries.ts';
 import { bestHits, type Findings, mergeFindings, needsOnlyBest, textLength } from '../collect/tally.ts';
+import type { FieldTypes } from '../document/field-types.ts';
 import { boundsOf, mayMatchIn, rangesWithin } from '../query/prefilter.ts';
 import { SearchError } from '../request/search-error.ts';
 import { compileTask, type SearchRequest } from '../request/search-request.ts';
@@ -89,6 +90,8 @@ export class RunningSearch {
     warnings: [],
     hints: [],
   };
+  /** What is declared about the fields of the topics that were searched, by topic. */
+  readonly types = new Map<string, FieldTypes | undefined>();
   readonly #services: WebServices;
   readonly #pool: ReadPool | undefined;
   /** Topic ids by name. */
@@ -267,6 +270,7 @@ export class RunningSearch {
   async #searchTopic(topic: string, signal: AbortSignal): Promise<void> {
     let stored = await this.#storeOf(topic);
     let own = await topicTask(this.#services, this.#task, topic, { setups: this.#setups, stored: stored[0] });
+    this.types.set(topic, own.types);
     if (this.request.isCurrent || own.types?.hasIds === true) {
       own = { ...own, marks: await this.#marks(topic, signal) };
       // The ranges have to include all records that have superseded others.

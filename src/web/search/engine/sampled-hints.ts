@@ -1,19 +1,21 @@
 import type { WebServices } from '../../api/index.ts';
 import type { QueryHint } from '../advice/hints.ts';
-import { longKeysHint, timeHint } from '../advice/value-hints.ts';
+import { ambiguousTerms, longKeysHint, termHint, timeHint } from '../advice/value-hints.ts';
 import type { Document } from '../document/document.ts';
 import { type Field, findField, OWN_EVENT_TIME } from '../document/field.ts';
-import { NO_TYPES } from '../document/field-types.ts';
+import { type FieldTypes, typeOf } from '../document/field-types.ts';
 import { RequestFields } from '../document/request-fields.ts';
 import { isObject } from '../request/json-object.ts';
 import type { SearchRequest } from '../request/search-request.ts';
 import type { Searcher } from './mapping.ts';
-import { topicTypes } from './topic-types.ts';
 
 /** The newest records of a topic that are looked at, and how long their hints are kept. */
 const [RECORDS, KEPT_MS] = [20, 10_000];
 /** Each topic costs a search, so those after this many are not looked at. */
 const TOPICS_MAX = 5;
+/** A value that `term` matches by mistake can be rare, so it needs more records. Each field costs a search. */
+const [TERM_RECORDS, TERM_FIELDS_MAX] = [500, 4];
+const LETTER = /\p{L}/u;
 const KEPT_MAX = 1_000;
 const NAMES = ['topic', 'partition', 'offset', 'timestamp', 'key', 'headers'];
 const KEY = findField('key');
@@ -26,10 +28,24 @@ interface Assumptions {
   readonly hasKeyRange: boolean;
 }
 
+/** The search that is advised. */
+interface Advised {
+  readonly request: SearchRequest;
+  /** By topic. */
+  readonly types: ReadonlyMap<string, FieldTypes | undefined>;
+}
+
+/** Returns what `derive` makes of the newest records of a topic, which have only these fields. */
+type Sample = <Result>(
+  size: number,
+  names: readonly string[],
+  derive: (records: readonly Document[]) => Result,
+) => Promise<Result>;
+
 /** Warns if the newest records of a topic show that a request probably means something else. */
 export class SampledHints {
   readonly #engine: Searcher;
-  readonly #kept = new Map<string, { readonly hints: readonly QueryHint[]; readonly untilMs: number }>();
+  readonly #kept = new Map<string, { readonly result: unknown; readonly untilMs: number }>();
 
   constructor(engine: Searcher) {
     this.#engine = engine;
@@ -38,58 +54,84 @@ export class SampledHints {
   async hints(
     services: WebServices,
     topics: readonly { readonly name: string | null; readonly topicId: string }[],
-    { asked, compared }: SearchRequest,
+    { request, types }: Advised,
     signal: AbortSignal,
   ): Promise<QueryHint[]> {
-    const names = NAMES.filter((name) => asked.has(name));
-    const times = [...compared.asTimes]
-      .map((name) => (name === '@timestamp' ? OWN_EVENT_TIME : findField(name)))
-      .filter((field) => field.isContent && !field.name.includes('*'));
-    const { hasKeyRange } = compared;
-    if (names.length + times.length === 0 && !hasKeyRange) return [];
-    const asking = topics
-      .slice(0, TOPICS_MAX)
-      .map(({ name, topicId }) => this.#hintsIn(services, name!, topicId, { names, times, hasKeyRange }, signal));
+    const asking = topics.slice(0, TOPICS_MAX).flatMap(({ name, topicId }) => {
+      const own = types.get(name!);
+      const sampleFor =
+        (purpose: unknown): Sample =>
+        (size, names, derive) =>
+          this.#sample(JSON.stringify([topicId, purpose, names]), size, derive, () => {
+            const body = { size, track_total_hits: false, _source: names, timeout: '5s' };
+            return this.#engine.answer(services, name!, body, signal);
+          });
+      return own === undefined ? [] : [assumptionHints(request, own, sampleFor), termHints(request, own, sampleFor)];
+    });
     // Advice must not fail a search that has its result.
-    return (await Promise.all(asking).catch(() => [])).flat();
+    return (await Promise.all(asking.map((hints) => hints.catch(() => [])))).flat();
   }
 
-  async #hintsIn(
-    services: WebServices,
-    topic: string,
-    topicId: string,
-    assumptions: Assumptions,
-    signal: AbortSignal,
-  ): Promise<readonly QueryHint[]> {
-    const { names, hasKeyRange } = assumptions;
-    const types = assumptions.times.length === 0 ? NO_TYPES : await topicTypes(services.host, topic, 'standard');
-    const fields = new RequestFields(undefined, types);
-    const times = assumptions.times.filter(({ asked }) => fields.find(asked).converts === undefined);
-    const id = JSON.stringify([topicId, names, times.map(({ asked }) => asked), hasKeyRange]);
+  async #sample<Result>(
+    id: string,
+    size: number,
+    derive: (records: readonly Document[]) => Result,
+    search: () => Promise<string>,
+  ): Promise<Result> {
     const known = this.#kept.get(id);
-    if (known !== undefined && known.untilMs > performance.now()) return known.hints;
-    const body = {
-      size: RECORDS,
-      track_total_hits: false,
-      _source: [
-        ...names.map((name) => `value.${name}`),
-        ...times.map(({ name }) => name),
-        ...(hasKeyRange ? ['key'] : []),
-      ],
-      timeout: '5s',
-    };
-    const { hits } = JSON.parse(await this.#engine.answer(services, topic, body, signal)) as {
-      hits: { hits: readonly { _source?: object }[] };
-    };
-    const hints = hintsFor(
-      { names, times, hasKeyRange },
-      hits.hits.map(({ _source = {} }) => _source as Document),
-    );
+    if (known !== undefined && known.untilMs > performance.now()) return known.result as Result;
+    const { hits } = JSON.parse(await search()) as { hits: { hits: readonly { _source?: object }[] } };
+    const result = derive(hits.hits.map(({ _source = {} }) => _source as Document));
     if (this.#kept.size >= KEPT_MAX) this.#kept.clear();
     // A topic with fewer records is quickly read again, and may just be getting its first ones.
-    if (hits.hits.length === RECORDS) this.#kept.set(id, { hints, untilMs: performance.now() + KEPT_MS });
-    return hints;
+    if (hits.hits.length === size) this.#kept.set(id, { result, untilMs: performance.now() + KEPT_MS });
+    return result;
   }
+}
+
+async function assumptionHints(
+  { asked, compared: { asTimes, hasKeyRange } }: SearchRequest,
+  types: FieldTypes,
+  sampleFor: (purpose: unknown) => Sample,
+): Promise<readonly QueryHint[]> {
+  const names = NAMES.filter((name) => asked.has(name));
+  const fields = new RequestFields(undefined, types);
+  const times = [...asTimes]
+    .map((name) => (name === '@timestamp' ? OWN_EVENT_TIME : findField(name)))
+    .filter((field) => isNamedContent(field) && fields.find(field.asked).converts === undefined);
+  const source = [
+    ...names.map((name) => `value.${name}`),
+    ...times.map(({ name }) => name),
+    ...(hasKeyRange ? ['key'] : []),
+  ];
+  if (source.length === 0) return [];
+  const sample = sampleFor([names, times.map((field) => field.asked), hasKeyRange]);
+  return sample(RECORDS, source, (records) => hintsFor({ names, times, hasKeyRange }, records));
+}
+
+/** Elasticsearch's `term` means a word or a whole value, as the mapping says. Without one, both match here. */
+async function termHints(
+  { compared: { terms } }: SearchRequest,
+  types: FieldTypes,
+  sampleFor: (purpose: unknown) => Sample,
+): Promise<readonly QueryHint[]> {
+  const isUndeclared = ({ name }: Field): boolean =>
+    name.startsWith('value.') && typeOf(types, name.slice('value.'.length)) === undefined;
+  const fields = [...terms]
+    .flatMap(([asked, own]) => (own.values().some((term) => LETTER.test(term)) ? findField(asked) : []))
+    .filter((field) => isNamedContent(field) && !field.isKeyword && isUndeclared(field))
+    .slice(0, TERM_FIELDS_MAX);
+  const hints = fields.map(async (field) => {
+    const ambiguous = await sampleFor('terms')(TERM_RECORDS, [field.name], (records) =>
+      ambiguousTerms(records.flatMap((record) => field.leaves(record))),
+    );
+    return termHint(field.asked, terms.get(field.asked)!, ambiguous) ?? [];
+  });
+  return (await Promise.all(hints)).flat();
+}
+
+function isNamedContent({ isContent, name }: Field): boolean {
+  return isContent && !name.includes('*');
 }
 
 function hintsFor({ names, times, hasKeyRange }: Assumptions, records: readonly Document[]): QueryHint[] {

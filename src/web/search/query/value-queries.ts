@@ -1,6 +1,7 @@
 import { isObject, listOf, Options, onlyEntry } from '../request/json-object.ts';
 import { SearchError } from '../request/search-error.ts';
 import { dateStyleIn } from '../time/date-style.ts';
+import type { QueryContext } from './context.ts';
 import { type Casing, prefixClause, regexpClause, wildcardClause } from './patterns.ts';
 import { type Compile, fieldOptions, textIn, tooLarge } from './query-options.ts';
 import { type RangeLimit, rangeClause } from './range.ts';
@@ -16,6 +17,7 @@ export const VALUE_QUERIES: Readonly<Record<string, Compile>> = {
   term: (value, compiler) => {
     const [name, options] = fieldOptions(value, 'term', 'value');
     const term = String(scalar(options.any('value'), 'term'));
+    noteTerms(compiler.context, name, [term]);
     const ignoresCase = options.boolean('case_insensitive') === true;
     return compiler.finish(options, () =>
       termClause(compiler.context.fields.need(name), term, compiler.context, ignoresCase),
@@ -29,6 +31,7 @@ export const VALUE_QUERIES: Readonly<Record<string, Compile>> = {
       throw new SearchError('[terms] needs a list of values; it cannot look them up elsewhere');
     if (terms.length > TERMS_MAX) throw tooLarge(`[terms] may have ${TERMS_MAX} values`);
     const texts = terms.map((term) => String(scalar(term, 'terms')));
+    noteTerms(compiler.context, name, texts);
     const options = new Options({ boost, _name }, 'terms');
     return compiler.finish(options, () => termsClause(compiler.context.fields.need(name), texts, compiler.context));
   },
@@ -91,6 +94,11 @@ export const VALUE_QUERIES: Readonly<Record<string, Compile>> = {
     );
   },
 };
+
+function noteTerms({ fields }: QueryContext, name: string, terms: readonly string[]): void {
+  const noted = fields.compared.terms.getOrInsertComputed(name, () => new Set());
+  for (const term of terms) noted.add(term);
+}
 
 function casingIn(options: Options): Casing {
   options.only('rewrite', 'constant_score', 'constant_score_blended', 'constant_score_boolean');
