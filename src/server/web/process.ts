@@ -81,6 +81,8 @@ export class WebProcess {
         `--initial-old-space-size=${Math.floor(options.heapMegabytes / 4)}`,
         // Otherwise a collection between two parts or searches frees the shapes of their objects, with all compiled code.
         '--retain-maps-for-n-gc=1000',
+        // Otherwise the first searches after a pause have to compile their code again.
+        '--no-flush-bytecode',
       ],
     });
     this.#child = child;

@@ -61,6 +61,12 @@ export class ReadPool {
     return this.#store.partitionsOf(topic, topicId).catch((error: unknown) => this.#noAnswer(topic, error) ?? []);
   }
 
+  /** `names`: by topic id. Never rejects. */
+  partitionsOfAll(names: ReadonlyMap<string, string>): Promise<readonly StoredPartition[]> {
+    const [first = ''] = names.values();
+    return this.#store.partitionsOfAll(names).catch((error: unknown) => this.#noAnswer(first, error) ?? []);
+  }
+
   /** Runs a collector in one thread, and rejects as soon as `signal` aborts. The caller checks that its user may read the topic. */
   run<Result>(read: PoolRead, signal: AbortSignal): Promise<Collected<Result>> {
     signal.throwIfAborted();
