@@ -12,7 +12,7 @@ test("a follower's parts are exact only where the leader says that it has never 
     // Node 3 does not answer.
     ask: async (nodeId: number) => (nodeId === 2 ? { answer: [replica(1), replica(2, true), replica(3)] } : undefined),
   };
-  const found = await ownSearchable('orders', metadata as never, nodes as never);
+  const found = await ownSearchable(['orders'], metadata as never, nodes as never);
   assert.deepEqual(
     found.map(({ isExact }) => isExact),
     [true, true, false, false, false],

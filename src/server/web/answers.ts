@@ -92,7 +92,7 @@ export function webAnswers({
     lagSamples: async (group) => (await nodes.all('lagSamples', group)).flatMap(({ answer }) => answer),
     shareDeliveries: async (group) => (await nodes.all('shareDeliveries', group)).flatMap(({ answer }) => answer),
     copyStates: async (topic) => (await nodes.all('copyStates', topic)).flatMap(({ answer }) => answer),
-    searchable: (topic) => ownSearchable(topic, metadata, nodes),
+    searchable: (topics) => ownSearchable(topics, metadata, nodes),
     ...fileAnswers(nodes),
     analyzer: (topic) => analyzerName(metadata.topic(topic)?.configs ?? new Map()),
     timeFields: (topic) => timeFieldsOf(metadata.topic(topic)?.configs ?? new Map()),

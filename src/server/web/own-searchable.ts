@@ -3,15 +3,22 @@ import type { MetadataView } from '../../metadata/index.ts';
 import type { SearchablePartition } from '../../web/api/index.ts';
 import type { ClusterQuestions } from './cluster-questions.ts';
 
+type Topics = Pick<MetadataView, 'topic'>;
+type Nodes = Pick<ClusterQuestions, 'ask' | 'isOwn' | 'ownLoops'>;
+
 /**
- * The partitions that this node indexes: all for the indexer, or those of one topic for a query. Parts hold what
+ * The partitions that this node indexes: all for the indexer, or those of some topics for a query. Parts hold what
  * consumers get from the leader, and a follower's own log does not tell when that compacts.
  */
 export async function ownSearchable(
-  topic: string | null,
-  metadata: Pick<MetadataView, 'topic'>,
-  nodes: Pick<ClusterQuestions, 'ask' | 'isOwn' | 'ownLoops'>,
+  topics: readonly string[] | null,
+  metadata: Topics,
+  nodes: Nodes,
 ): Promise<SearchablePartition[]> {
+  return (await Promise.all((topics ?? [null]).map((topic) => ofTopic(topic, metadata, nodes)))).flat();
+}
+
+async function ofTopic(topic: string | null, metadata: Topics, nodes: Nodes): Promise<SearchablePartition[]> {
   const own = (await nodes.ownLoops('searchable', topic)).flatMap(({ answer }) => answer);
   const nameOf = ({ topicId, partition }: SearchablePartition): string => `${topicId}-${partition}`;
   const answers = new Map<number, Promise<ReadonlyMap<string, SearchablePartition>>>();

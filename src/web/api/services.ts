@@ -87,8 +87,11 @@ export interface NodeQuestions
     readonly parameter: { readonly actor: AuditActor; readonly changes: readonly AuditChange[] };
     readonly answer: null;
   };
-  /** The partitions that this node must index: those of a topic, or all. */
-  readonly searchable: { readonly parameter: string | null; readonly answer: readonly SearchablePartition[] };
+  /** The partitions that this node must index: those of some topics, or all. */
+  readonly searchable: {
+    readonly parameter: readonly string[] | null;
+    readonly answer: readonly SearchablePartition[];
+  };
   /** The files in a partition's folder on its leader's node, and the revision of its log. Null if it has none to copy. */
   readonly leaderParts: {
     readonly parameter: {

@@ -63,13 +63,16 @@ function capabilitiesOf(mappings: ReadonlyMap<string, Mapping>, names: readonly 
   const shownNames = new Map<string, string | undefined>();
   const shortOf = (full: string): string | undefined =>
     patterns.some((matches) => matches(full)) ? full.replace(/^value\./, '') : undefined;
-  const all = [...mappings].flatMap(([topic, mapping]) =>
+  const topics = [...mappings.keys()];
+  const all = [...new Set(mappings.values())].flatMap((mapping) =>
     typesIn(mapping, '').flatMap(([full, type]) => {
       const short = shownNames.getOrInsertComputed(full, shortOf);
       if (short === undefined) return [];
       // A field of the value is given under the name that it was asked for.
       const isShort = names.includes(short) && !Object.hasOwn(mapping.properties ?? {}, short);
-      return isShort || !names.includes(short) || short === full ? [{ name: isShort ? short : full, type, topic }] : [];
+      return isShort || !names.includes(short) || short === full
+        ? [{ name: isShort ? short : full, type, mapping }]
+        : [];
     }),
   );
   const fields = Array.from(
@@ -77,11 +80,12 @@ function capabilitiesOf(mappings: ReadonlyMap<string, Mapping>, names: readonly 
     ([name, found]) => {
       const types = Map.groupBy(found, ({ type }) => type);
       const described = Array.from(types, ([type, own]) => {
-        const indices = types.size > 1 ? own.map(({ topic }) => topic) : undefined;
+        const having = new Set(own.map(({ mapping }) => mapping));
+        const indices = types.size > 1 ? topics.filter((topic) => having.has(mappings.get(topic)!)) : undefined;
         return [type, { type, searchable: type !== 'object', aggregatable: type !== 'object', indices }];
       });
       return [name, Object.fromEntries(described)];
     },
   );
-  return { indices: [...mappings.keys()], fields: Object.fromEntries(fields) };
+  return { indices: topics, fields: Object.fromEntries(fields) };
 }

@@ -121,10 +121,19 @@ export class Store {
     topicId = this.#partitions.find((each) => each.topic === topic)?.topicId,
     isQuery = true,
   ): Promise<readonly StoredPartition[]> {
-    if (topicId === undefined || !this.#partitions.some((each) => each.topicId === topicId)) return [];
-    if (isQuery) this.#queried.set(topicId, true);
-    const all = await this.#host.ownNode.ask('searchable', topic);
-    return all.filter((each) => each.topicId === topicId).map((each) => this.#withFolder(each));
+    return topicId === undefined ? [] : this.partitionsOfAll(new Map([[topicId, topic]]), isQuery);
+  }
+
+  /** As `partitionsOf`, with one question for all topics. `names`: by topic id. */
+  async partitionsOfAll(names: ReadonlyMap<string, string>, isQuery = true): Promise<readonly StoredPartition[]> {
+    const ids = new Set(this.#partitions.filter(({ topicId }) => names.has(topicId)).map(({ topicId }) => topicId));
+    if (ids.size === 0) return [];
+    if (isQuery) for (const id of ids) this.#queried.set(id, true);
+    const all = await this.#host.ownNode.ask(
+      'searchable',
+      Array.from(ids, (id) => names.get(id)!),
+    );
+    return all.filter(({ topicId }) => ids.has(topicId)).map((each) => this.#withFolder(each));
   }
 
   #withFolder(own: SearchablePartition): StoredPartition {

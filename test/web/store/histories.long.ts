@@ -96,7 +96,7 @@ test('compaction, also after the policy was changed back', async () => {
   await configure('compacted', 'min.compaction.lag.ms', '0');
   await configure('compacted', 'max.compaction.lag.ms', '1');
   await eventually(
-    async () => (await store.disk.server.answers.searchable('compacted'))[0]!.revision.includes(' 0.1 '),
+    async () => (await store.disk.server.answers.searchable(['compacted']))[0]!.revision.includes(' 0.1 '),
     'compaction',
   );
   await shows('compacted', numbers(90, 100));

@@ -164,7 +164,7 @@ test('compaction, DeleteRecords, and a topic that is created again', async () =>
   ] as const;
   await changeSettings(store.kafka, { resourceType: ResourceType.Topic, resourceName: 'changed' }, changes, []);
   await eventually(
-    async () => (await store.disk.server.answers.searchable('changed'))[0]!.revision.includes(' 0.1 '),
+    async () => (await store.disk.server.answers.searchable(['changed']))[0]!.revision.includes(' 0.1 '),
     'compaction',
   );
   assert.deepEqual(

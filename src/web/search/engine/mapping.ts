@@ -1,9 +1,10 @@
 import { Limiter, workerFile } from '../../../base/index.ts';
 import type { MetadataResponseTopic } from '../../../protocol/generated/metadata.ts';
 import type { WebServices } from '../../api/index.ts';
-import { type Setups, sharedSetups } from '../../ingest/index.ts';
+import { sharedSetups } from '../../ingest/index.ts';
 import { newestOffsets, type ReadPool, readWhole } from '../../read/index.ts';
 import { offsetCount } from '../../scan/index.ts';
+import type { StoredPartition } from '../../store/index.ts';
 import { type FieldTypes, typeOf } from '../document/field-types.ts';
 import { commonType, type FieldKinds, type ValueType } from './field-kinds.worker.ts';
 import { readableRanges } from './readable-ranges.ts';
@@ -39,7 +40,7 @@ const PLACE: Readonly<Record<string, Mapping>> = {
 
 /**
  * The fields of topics by name, as their newest records have them: there is no other mapping, and each record may have
- * fields of its own. The caller checks that its user may read the topics.
+ * fields of its own. Topics that are alike share one object. The caller checks that its user may read the topics.
  */
 export async function mappingsOf(
   { pool }: Pick<Searcher, 'pool'>,
@@ -47,44 +48,55 @@ export async function mappingsOf(
   topics: readonly MetadataResponseTopic[],
   signal: AbortSignal,
 ): Promise<Map<string, Mapping>> {
-  const setups = await services.host.shared.get(sharedSetups).current();
+  const { host } = services;
+  const [setups, stored = []] = await Promise.all([
+    host.shared.get(sharedSetups).current(),
+    pool?.partitionsOfAll(new Map(topics.map(({ name, topicId }) => [topicId, name!]))),
+  ]);
+  const storedById = Map.groupBy(stored, ({ topicId }) => topicId);
   const limiter = new Limiter(TOPICS_AT_ONCE);
+  // By their declarations, and then by all else that a mapping is made from.
+  const made = new Map<string, Map<string, Mapping>>();
   const entryOf = async (topic: MetadataResponseTopic): Promise<[string, Mapping]> => {
     signal.throwIfAborted();
-    return [topic.name!, await mappingOf(pool, services, topic, setups, signal)];
+    const [name, partitions] = [topic.name!, storedById.get(topic.topicId) ?? []];
+    const found = await fieldKindsOf(pool, services, topic, partitions, signal);
+    const analyzer = partitions[0]?.analyzer ?? (await host.ownNode.ask('analyzer', name));
+    const types = await topicTypes(host, name, analyzer, { setups, stored: partitions[0] });
+    const key = JSON.stringify([analyzer, types.rules, types.units, found.records > 0]) + [...found.types].join();
+    const alike = made.getOrInsertComputed(types.declared, () => new Map());
+    return [name, alike.getOrInsertComputed(key, () => mappingOf(found, analyzer, types))];
   };
   return new Map(await Promise.all(topics.map((topic) => limiter.run(() => entryOf(topic)))));
 }
 
-async function mappingOf(
+async function fieldKindsOf(
   pool: ReadPool | undefined,
   services: WebServices,
   { name, topicId, partitions: { length } }: MetadataResponseTopic,
-  setups: Setups,
+  partitions: readonly StoredPartition[],
   signal: AbortSignal,
-): Promise<Mapping> {
-  const { kafka, host } = services;
+): Promise<FieldKinds> {
   const topic = name!;
-  const partitions = (await pool?.partitionsOf(topic, topicId)) ?? [];
-  const all = await readableRanges(kafka, topic, partitions, length);
+  const all = await readableRanges(services.kafka, topic, partitions, length);
   const read = { topic, topicId, partitions, program: workerFile('web/search/engine/field-kinds'), task: topic };
-  let found: readonly FieldKinds[] = [];
-  for (let round = 0, count = RECORDS; round <= WIDENINGS_MAX; round++, count *= WIDENING) {
-    found = await readWhole<FieldKinds>(services, pool, { ...read, ranges: newestOffsets(all, count) }, signal);
-    if (count >= offsetCount(all) || found.reduce((sum, { records }) => sum + records, 0) >= RECORDS) break;
+  for (let round = 0, count = RECORDS; ; round++, count *= WIDENING) {
+    const found = await readWhole<FieldKinds>(services, pool, { ...read, ranges: newestOffsets(all, count) }, signal);
+    const records = found.reduce((sum, each) => sum + each.records, 0);
+    if (count < offsetCount(all) && records < RECORDS && round < WIDENINGS_MAX) continue;
+    const types = found[0]?.types ?? new Map<string, ValueType>();
+    for (const each of found.slice(1))
+      for (const [path, type] of each.types) types.set(path, commonType(types.get(path), type));
+    return { records, types };
   }
-  const types = new Map<string, ValueType>();
-  for (const each of found) for (const [path, type] of each.types) types.set(path, commonType(types.get(path), type));
-  const sides = found.some(({ records }) => records > 0) ? { key: {}, value: {}, headers: {} } : {};
+}
+
+function mappingOf({ records, types }: FieldKinds, analyzer: string, declared: FieldTypes): Mapping {
+  const sides = records > 0 ? { key: {}, value: {}, headers: {} } : {};
   const mapping: Mapping = { properties: { ...PLACE, ...sides } };
   for (const path of [...types.keys()].sort().slice(0, FIELDS_MAX))
     describe(mapping, JSON.parse(path), types.get(path)!);
-  const analyzer = partitions[0]?.analyzer ?? (await host.ownNode.ask('analyzer', topic));
-  declareTypes(
-    mapping.properties!['value'] ?? {},
-    '',
-    await topicTypes(host, topic, analyzer, { setups, stored: partitions[0] }),
-  );
+  declareTypes(mapping.properties!['value'] ?? {}, '', declared);
   if (analyzer !== 'standard') nameAnalyzer(mapping, analyzer);
   return mapping;
 }
