@@ -57,10 +57,11 @@ function mutable(field: Field): string {
 
 function readElements(field: Field, target: string, compact: Condition, indent: string): string {
   const name = local(field);
-  const start = isNullable(field) ? `${name}Length < 0 ? null : []` : '[]';
-  const push = isNullable(field) ? `${name}!.push` : `${name}.push`;
+  const array = `new Array(${name}Length)`;
+  const start = isNullable(field) ? `${name}Length < 0 ? null : ${array}` : array;
+  const slot = isNullable(field) ? `${name}![i]` : `${name}[i]`;
   const element = elementExpression(field.type, compact);
-  return `${indent}${target} = ${start};\n${indent}for (let i = 0; i < ${name}Length; i++) ${push}(${element});\n`;
+  return `${indent}${target} = ${start};\n${indent}for (let i = 0; i < ${name}Length; i++) ${slot} = ${element};\n`;
 }
 
 function elementExpression(type: FieldType, compact: Condition): string {

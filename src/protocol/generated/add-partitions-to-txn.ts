@@ -57,8 +57,8 @@ function readAddPartitionsToTxnRequestAddPartitionsToTxnTopic(reader: Reader, ve
   const flexible = version >= 3;
   const name = flexible ? reader.compactString() : reader.string();
   const partitionsLength = flexible ? reader.compactArrayLength(4) : reader.arrayLength(4);
-  const partitions: number[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(reader.int32());
+  const partitions: number[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = reader.int32();
   if (flexible) reader.skipTags();
   return { name, partitions };
 }
@@ -69,8 +69,8 @@ function readAddPartitionsToTxnRequestAddPartitionsToTxnTransaction(reader: Read
   const producerEpoch = reader.int16();
   const verifyOnly = reader.bool();
   const topicsLength = reader.compactArrayLength(3);
-  const topics: AddPartitionsToTxnRequestAddPartitionsToTxnTopic[] = [];
-  for (let i = 0; i < topicsLength; i++) topics.push(readAddPartitionsToTxnRequestAddPartitionsToTxnTopic(reader, version));
+  const topics: AddPartitionsToTxnRequestAddPartitionsToTxnTopic[] = new Array(topicsLength);
+  for (let i = 0; i < topicsLength; i++) topics[i] = readAddPartitionsToTxnRequestAddPartitionsToTxnTopic(reader, version);
   reader.skipTags();
   return { transactionalId, producerId, producerEpoch, verifyOnly, topics };
 }
@@ -78,14 +78,14 @@ function readAddPartitionsToTxnRequestAddPartitionsToTxnTransaction(reader: Read
 export function readAddPartitionsToTxnRequest(reader: Reader, version: number): AddPartitionsToTxnRequest {
   const flexible = version >= 3;
   const transactionsLength = version >= 4 ? reader.compactArrayLength(14) : 0;
-  const transactions: AddPartitionsToTxnRequestAddPartitionsToTxnTransaction[] = [];
-  for (let i = 0; i < transactionsLength; i++) transactions.push(readAddPartitionsToTxnRequestAddPartitionsToTxnTransaction(reader, version));
+  const transactions: AddPartitionsToTxnRequestAddPartitionsToTxnTransaction[] = new Array(transactionsLength);
+  for (let i = 0; i < transactionsLength; i++) transactions[i] = readAddPartitionsToTxnRequestAddPartitionsToTxnTransaction(reader, version);
   const v3AndBelowTransactionalId = version <= 3 ? (flexible ? reader.compactString() : reader.string()) : '';
   const v3AndBelowProducerId = version <= 3 ? reader.int64() : 0;
   const v3AndBelowProducerEpoch = version <= 3 ? reader.int16() : 0;
   const v3AndBelowTopicsLength = version <= 3 ? (flexible ? reader.compactArrayLength(3) : reader.arrayLength(3)) : 0;
-  const v3AndBelowTopics: AddPartitionsToTxnRequestAddPartitionsToTxnTopic[] = [];
-  for (let i = 0; i < v3AndBelowTopicsLength; i++) v3AndBelowTopics.push(readAddPartitionsToTxnRequestAddPartitionsToTxnTopic(reader, version));
+  const v3AndBelowTopics: AddPartitionsToTxnRequestAddPartitionsToTxnTopic[] = new Array(v3AndBelowTopicsLength);
+  for (let i = 0; i < v3AndBelowTopicsLength; i++) v3AndBelowTopics[i] = readAddPartitionsToTxnRequestAddPartitionsToTxnTopic(reader, version);
   if (flexible) reader.skipTags();
   return { transactions, v3AndBelowTransactionalId, v3AndBelowProducerId, v3AndBelowProducerEpoch, v3AndBelowTopics };
 }
@@ -199,8 +199,8 @@ function readAddPartitionsToTxnResponseAddPartitionsToTxnTopicResult(reader: Rea
   const flexible = version >= 3;
   const name = flexible ? reader.compactString() : reader.string();
   const resultsByPartitionLength = flexible ? reader.compactArrayLength(6) : reader.arrayLength(6);
-  const resultsByPartition: AddPartitionsToTxnResponseAddPartitionsToTxnPartitionResult[] = [];
-  for (let i = 0; i < resultsByPartitionLength; i++) resultsByPartition.push(readAddPartitionsToTxnResponseAddPartitionsToTxnPartitionResult(reader, version));
+  const resultsByPartition: AddPartitionsToTxnResponseAddPartitionsToTxnPartitionResult[] = new Array(resultsByPartitionLength);
+  for (let i = 0; i < resultsByPartitionLength; i++) resultsByPartition[i] = readAddPartitionsToTxnResponseAddPartitionsToTxnPartitionResult(reader, version);
   if (flexible) reader.skipTags();
   return { name, resultsByPartition };
 }
@@ -208,8 +208,8 @@ function readAddPartitionsToTxnResponseAddPartitionsToTxnTopicResult(reader: Rea
 function readAddPartitionsToTxnResponseAddPartitionsToTxnResult(reader: Reader, version: number): AddPartitionsToTxnResponseAddPartitionsToTxnResult {
   const transactionalId = reader.compactString();
   const topicResultsLength = reader.compactArrayLength(3);
-  const topicResults: AddPartitionsToTxnResponseAddPartitionsToTxnTopicResult[] = [];
-  for (let i = 0; i < topicResultsLength; i++) topicResults.push(readAddPartitionsToTxnResponseAddPartitionsToTxnTopicResult(reader, version));
+  const topicResults: AddPartitionsToTxnResponseAddPartitionsToTxnTopicResult[] = new Array(topicResultsLength);
+  for (let i = 0; i < topicResultsLength; i++) topicResults[i] = readAddPartitionsToTxnResponseAddPartitionsToTxnTopicResult(reader, version);
   reader.skipTags();
   return { transactionalId, topicResults };
 }
@@ -219,11 +219,11 @@ export function readAddPartitionsToTxnResponse(reader: Reader, version: number):
   const throttleTimeMs = reader.int32();
   const errorCode = version >= 4 ? reader.int16() : 0;
   const resultsByTransactionLength = version >= 4 ? reader.compactArrayLength(3) : 0;
-  const resultsByTransaction: AddPartitionsToTxnResponseAddPartitionsToTxnResult[] = [];
-  for (let i = 0; i < resultsByTransactionLength; i++) resultsByTransaction.push(readAddPartitionsToTxnResponseAddPartitionsToTxnResult(reader, version));
+  const resultsByTransaction: AddPartitionsToTxnResponseAddPartitionsToTxnResult[] = new Array(resultsByTransactionLength);
+  for (let i = 0; i < resultsByTransactionLength; i++) resultsByTransaction[i] = readAddPartitionsToTxnResponseAddPartitionsToTxnResult(reader, version);
   const resultsByTopicV3AndBelowLength = version <= 3 ? (flexible ? reader.compactArrayLength(3) : reader.arrayLength(3)) : 0;
-  const resultsByTopicV3AndBelow: AddPartitionsToTxnResponseAddPartitionsToTxnTopicResult[] = [];
-  for (let i = 0; i < resultsByTopicV3AndBelowLength; i++) resultsByTopicV3AndBelow.push(readAddPartitionsToTxnResponseAddPartitionsToTxnTopicResult(reader, version));
+  const resultsByTopicV3AndBelow: AddPartitionsToTxnResponseAddPartitionsToTxnTopicResult[] = new Array(resultsByTopicV3AndBelowLength);
+  for (let i = 0; i < resultsByTopicV3AndBelowLength; i++) resultsByTopicV3AndBelow[i] = readAddPartitionsToTxnResponseAddPartitionsToTxnTopicResult(reader, version);
   if (flexible) reader.skipTags();
   return { throttleTimeMs, errorCode, resultsByTransaction, resultsByTopicV3AndBelow };
 }

@@ -51,8 +51,8 @@ export function readAddRaftVoterRequest(reader: Reader, version: number): AddRaf
   const voterId = reader.int32();
   const voterDirectoryId = reader.uuid();
   const listenersLength = reader.compactArrayLength(5);
-  const listeners: AddRaftVoterRequestListener[] = [];
-  for (let i = 0; i < listenersLength; i++) listeners.push(readAddRaftVoterRequestListener(reader, version));
+  const listeners: AddRaftVoterRequestListener[] = new Array(listenersLength);
+  for (let i = 0; i < listenersLength; i++) listeners[i] = readAddRaftVoterRequestListener(reader, version);
   const ackWhenCommitted = version === 1 ? reader.bool() : true;
   reader.skipTags();
   return { clusterId, timeoutMs, voterId, voterDirectoryId, listeners, ackWhenCommitted };

@@ -67,11 +67,11 @@ function readAlterClientQuotasRequestOpData(reader: Reader, version: number): Al
 function readAlterClientQuotasRequestEntryData(reader: Reader, version: number): AlterClientQuotasRequestEntryData {
   const flexible = version === 1;
   const entityLength = flexible ? reader.compactArrayLength(3) : reader.arrayLength(3);
-  const entity: AlterClientQuotasRequestEntityData[] = [];
-  for (let i = 0; i < entityLength; i++) entity.push(readAlterClientQuotasRequestEntityData(reader, version));
+  const entity: AlterClientQuotasRequestEntityData[] = new Array(entityLength);
+  for (let i = 0; i < entityLength; i++) entity[i] = readAlterClientQuotasRequestEntityData(reader, version);
   const opsLength = flexible ? reader.compactArrayLength(11) : reader.arrayLength(11);
-  const ops: AlterClientQuotasRequestOpData[] = [];
-  for (let i = 0; i < opsLength; i++) ops.push(readAlterClientQuotasRequestOpData(reader, version));
+  const ops: AlterClientQuotasRequestOpData[] = new Array(opsLength);
+  for (let i = 0; i < opsLength; i++) ops[i] = readAlterClientQuotasRequestOpData(reader, version);
   if (flexible) reader.skipTags();
   return { entity, ops };
 }
@@ -79,8 +79,8 @@ function readAlterClientQuotasRequestEntryData(reader: Reader, version: number):
 export function readAlterClientQuotasRequest(reader: Reader, version: number): AlterClientQuotasRequest {
   const flexible = version === 1;
   const entriesLength = flexible ? reader.compactArrayLength(3) : reader.arrayLength(3);
-  const entries: AlterClientQuotasRequestEntryData[] = [];
-  for (let i = 0; i < entriesLength; i++) entries.push(readAlterClientQuotasRequestEntryData(reader, version));
+  const entries: AlterClientQuotasRequestEntryData[] = new Array(entriesLength);
+  for (let i = 0; i < entriesLength; i++) entries[i] = readAlterClientQuotasRequestEntryData(reader, version);
   const validateOnly = reader.bool();
   if (flexible) reader.skipTags();
   return { entries, validateOnly };
@@ -173,8 +173,8 @@ function readAlterClientQuotasResponseEntryData(reader: Reader, version: number)
   const errorCode = reader.int16();
   const errorMessage = flexible ? reader.compactNullableString() : reader.nullableString();
   const entityLength = flexible ? reader.compactArrayLength(3) : reader.arrayLength(3);
-  const entity: AlterClientQuotasResponseEntityData[] = [];
-  for (let i = 0; i < entityLength; i++) entity.push(readAlterClientQuotasResponseEntityData(reader, version));
+  const entity: AlterClientQuotasResponseEntityData[] = new Array(entityLength);
+  for (let i = 0; i < entityLength; i++) entity[i] = readAlterClientQuotasResponseEntityData(reader, version);
   if (flexible) reader.skipTags();
   return { errorCode, errorMessage, entity };
 }
@@ -183,8 +183,8 @@ export function readAlterClientQuotasResponse(reader: Reader, version: number): 
   const flexible = version === 1;
   const throttleTimeMs = reader.int32();
   const entriesLength = flexible ? reader.compactArrayLength(5) : reader.arrayLength(5);
-  const entries: AlterClientQuotasResponseEntryData[] = [];
-  for (let i = 0; i < entriesLength; i++) entries.push(readAlterClientQuotasResponseEntryData(reader, version));
+  const entries: AlterClientQuotasResponseEntryData[] = new Array(entriesLength);
+  for (let i = 0; i < entriesLength; i++) entries[i] = readAlterClientQuotasResponseEntryData(reader, version);
   if (flexible) reader.skipTags();
   return { throttleTimeMs, entries };
 }

@@ -50,8 +50,8 @@ function readAlterConfigsRequestAlterConfigsResource(reader: Reader, version: nu
   const resourceType = reader.int8();
   const resourceName = flexible ? reader.compactString() : reader.string();
   const configsLength = flexible ? reader.compactArrayLength(3) : reader.arrayLength(3);
-  const configs: AlterConfigsRequestAlterableConfig[] = [];
-  for (let i = 0; i < configsLength; i++) configs.push(readAlterConfigsRequestAlterableConfig(reader, version));
+  const configs: AlterConfigsRequestAlterableConfig[] = new Array(configsLength);
+  for (let i = 0; i < configsLength; i++) configs[i] = readAlterConfigsRequestAlterableConfig(reader, version);
   if (flexible) reader.skipTags();
   return { resourceType, resourceName, configs };
 }
@@ -59,8 +59,8 @@ function readAlterConfigsRequestAlterConfigsResource(reader: Reader, version: nu
 export function readAlterConfigsRequest(reader: Reader, version: number): AlterConfigsRequest {
   const flexible = version === 2;
   const resourcesLength = flexible ? reader.compactArrayLength(4) : reader.arrayLength(4);
-  const resources: AlterConfigsRequestAlterConfigsResource[] = [];
-  for (let i = 0; i < resourcesLength; i++) resources.push(readAlterConfigsRequestAlterConfigsResource(reader, version));
+  const resources: AlterConfigsRequestAlterConfigsResource[] = new Array(resourcesLength);
+  for (let i = 0; i < resourcesLength; i++) resources[i] = readAlterConfigsRequestAlterConfigsResource(reader, version);
   const validateOnly = reader.bool();
   if (flexible) reader.skipTags();
   return { resources, validateOnly };
@@ -136,8 +136,8 @@ export function readAlterConfigsResponse(reader: Reader, version: number): Alter
   const flexible = version === 2;
   const throttleTimeMs = reader.int32();
   const responsesLength = flexible ? reader.compactArrayLength(6) : reader.arrayLength(6);
-  const responses: AlterConfigsResponseAlterConfigsResourceResponse[] = [];
-  for (let i = 0; i < responsesLength; i++) responses.push(readAlterConfigsResponseAlterConfigsResourceResponse(reader, version));
+  const responses: AlterConfigsResponseAlterConfigsResourceResponse[] = new Array(responsesLength);
+  for (let i = 0; i < responsesLength; i++) responses[i] = readAlterConfigsResponseAlterConfigsResourceResponse(reader, version);
   if (flexible) reader.skipTags();
   return { throttleTimeMs, responses };
 }

@@ -108,11 +108,11 @@ function readAlterLinkRequestReturnedPartition(reader: Reader, _version: number)
 function readAlterLinkRequestReturn(reader: Reader, version: number): AlterLinkRequestReturn {
   const topic = reader.compactString();
   const offsetsLength = reader.compactArrayLength(14);
-  const offsets: AlterLinkRequestReturnedOffset[] = [];
-  for (let i = 0; i < offsetsLength; i++) offsets.push(readAlterLinkRequestReturnedOffset(reader, version));
+  const offsets: AlterLinkRequestReturnedOffset[] = new Array(offsetsLength);
+  for (let i = 0; i < offsetsLength; i++) offsets[i] = readAlterLinkRequestReturnedOffset(reader, version);
   const partitionsLength = reader.compactArrayLength(29);
-  const partitions: AlterLinkRequestReturnedPartition[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(readAlterLinkRequestReturnedPartition(reader, version));
+  const partitions: AlterLinkRequestReturnedPartition[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = readAlterLinkRequestReturnedPartition(reader, version);
   reader.skipTags();
   return { topic, offsets, partitions };
 }
@@ -121,21 +121,21 @@ export function readAlterLinkRequest(reader: Reader, version: number): AlterLink
   const name = reader.compactString();
   const action = reader.compactString();
   const topicsLength = reader.compactNullableArrayLength(1);
-  const topics: string[] | null = topicsLength < 0 ? null : [];
-  for (let i = 0; i < topicsLength; i++) topics!.push(reader.compactString());
+  const topics: string[] | null = topicsLength < 0 ? null : new Array(topicsLength);
+  for (let i = 0; i < topicsLength; i++) topics![i] = reader.compactString();
   const quietMs = reader.int32();
   const bootstrapServersLength = reader.compactNullableArrayLength(1);
-  const bootstrapServers: string[] | null = bootstrapServersLength < 0 ? null : [];
-  for (let i = 0; i < bootstrapServersLength; i++) bootstrapServers!.push(reader.compactString());
+  const bootstrapServers: string[] | null = bootstrapServersLength < 0 ? null : new Array(bootstrapServersLength);
+  for (let i = 0; i < bootstrapServersLength; i++) bootstrapServers![i] = reader.compactString();
   const topicPatternsLength = reader.compactNullableArrayLength(1);
-  const topicPatterns: string[] | null = topicPatternsLength < 0 ? null : [];
-  for (let i = 0; i < topicPatternsLength; i++) topicPatterns!.push(reader.compactString());
+  const topicPatterns: string[] | null = topicPatternsLength < 0 ? null : new Array(topicPatternsLength);
+  for (let i = 0; i < topicPatternsLength; i++) topicPatterns![i] = reader.compactString();
   const credentials = reader.compactNullableString();
   const bytesPerSecond = reader.int64();
   const acceptsGaps = reader.int8();
   const optionsLength = reader.compactArrayLength(3);
-  const options: AlterLinkRequestOption[] = [];
-  for (let i = 0; i < optionsLength; i++) options.push(readAlterLinkRequestOption(reader, version));
+  const options: AlterLinkRequestOption[] = new Array(optionsLength);
+  for (let i = 0; i < optionsLength; i++) options[i] = readAlterLinkRequestOption(reader, version);
   let returns: AlterLinkRequestReturn[] = [];
   for (let tags = reader.tagCount(); tags > 0; tags--) {
     const tag = reader.uvarint();
@@ -143,8 +143,8 @@ export function readAlterLinkRequest(reader: Reader, version: number): AlterLink
     switch (tag) {
       case 0: {
         const returnsLength = reader.compactArrayLength(4);
-        returns = [];
-        for (let i = 0; i < returnsLength; i++) returns.push(readAlterLinkRequestReturn(reader, version));
+        returns = new Array(returnsLength);
+        for (let i = 0; i < returnsLength; i++) returns[i] = readAlterLinkRequestReturn(reader, version);
         break;
       }
       default:
@@ -237,8 +237,8 @@ export function readAlterLinkResponse(reader: Reader, _version: number): AlterLi
   const errorCode = reader.int16();
   const errorMessage = reader.compactNullableString();
   const topicsLength = reader.compactArrayLength(1);
-  const topics: string[] = [];
-  for (let i = 0; i < topicsLength; i++) topics.push(reader.compactString());
+  const topics: string[] = new Array(topicsLength);
+  for (let i = 0; i < topicsLength; i++) topics[i] = reader.compactString();
   reader.skipTags();
   return { throttleTimeMs, errorCode, errorMessage, topics };
 }

@@ -42,8 +42,8 @@ export interface AlterPartitionReassignmentsRequestInput {
 function readAlterPartitionReassignmentsRequestReassignablePartition(reader: Reader, _version: number): AlterPartitionReassignmentsRequestReassignablePartition {
   const partitionIndex = reader.int32();
   const replicasLength = reader.compactNullableArrayLength(4);
-  const replicas: number[] | null = replicasLength < 0 ? null : [];
-  for (let i = 0; i < replicasLength; i++) replicas!.push(reader.int32());
+  const replicas: number[] | null = replicasLength < 0 ? null : new Array(replicasLength);
+  for (let i = 0; i < replicasLength; i++) replicas![i] = reader.int32();
   reader.skipTags();
   return { partitionIndex, replicas };
 }
@@ -51,8 +51,8 @@ function readAlterPartitionReassignmentsRequestReassignablePartition(reader: Rea
 function readAlterPartitionReassignmentsRequestReassignableTopic(reader: Reader, version: number): AlterPartitionReassignmentsRequestReassignableTopic {
   const name = reader.compactString();
   const partitionsLength = reader.compactArrayLength(6);
-  const partitions: AlterPartitionReassignmentsRequestReassignablePartition[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(readAlterPartitionReassignmentsRequestReassignablePartition(reader, version));
+  const partitions: AlterPartitionReassignmentsRequestReassignablePartition[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = readAlterPartitionReassignmentsRequestReassignablePartition(reader, version);
   reader.skipTags();
   return { name, partitions };
 }
@@ -61,8 +61,8 @@ export function readAlterPartitionReassignmentsRequest(reader: Reader, version: 
   const timeoutMs = reader.int32();
   const allowReplicationFactorChange = version === 1 ? reader.bool() : true;
   const topicsLength = reader.compactArrayLength(3);
-  const topics: AlterPartitionReassignmentsRequestReassignableTopic[] = [];
-  for (let i = 0; i < topicsLength; i++) topics.push(readAlterPartitionReassignmentsRequestReassignableTopic(reader, version));
+  const topics: AlterPartitionReassignmentsRequestReassignableTopic[] = new Array(topicsLength);
+  for (let i = 0; i < topicsLength; i++) topics[i] = readAlterPartitionReassignmentsRequestReassignableTopic(reader, version);
   reader.skipTags();
   return { timeoutMs, allowReplicationFactorChange, topics };
 }
@@ -145,8 +145,8 @@ function readAlterPartitionReassignmentsResponseReassignablePartitionResponse(re
 function readAlterPartitionReassignmentsResponseReassignableTopicResponse(reader: Reader, version: number): AlterPartitionReassignmentsResponseReassignableTopicResponse {
   const name = reader.compactString();
   const partitionsLength = reader.compactArrayLength(8);
-  const partitions: AlterPartitionReassignmentsResponseReassignablePartitionResponse[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(readAlterPartitionReassignmentsResponseReassignablePartitionResponse(reader, version));
+  const partitions: AlterPartitionReassignmentsResponseReassignablePartitionResponse[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = readAlterPartitionReassignmentsResponseReassignablePartitionResponse(reader, version);
   reader.skipTags();
   return { name, partitions };
 }
@@ -157,8 +157,8 @@ export function readAlterPartitionReassignmentsResponse(reader: Reader, version:
   const errorCode = reader.int16();
   const errorMessage = reader.compactNullableString();
   const responsesLength = reader.compactArrayLength(3);
-  const responses: AlterPartitionReassignmentsResponseReassignableTopicResponse[] = [];
-  for (let i = 0; i < responsesLength; i++) responses.push(readAlterPartitionReassignmentsResponseReassignableTopicResponse(reader, version));
+  const responses: AlterPartitionReassignmentsResponseReassignableTopicResponse[] = new Array(responsesLength);
+  for (let i = 0; i < responsesLength; i++) responses[i] = readAlterPartitionReassignmentsResponseReassignableTopicResponse(reader, version);
   reader.skipTags();
   return { throttleTimeMs, allowReplicationFactorChange, errorCode, errorMessage, responses };
 }

@@ -69,11 +69,11 @@ function readAlterPartitionRequestPartitionData(reader: Reader, version: number)
   const partitionIndex = reader.int32();
   const leaderEpoch = reader.int32();
   const newIsrLength = version === 2 ? reader.compactArrayLength(4) : 0;
-  const newIsr: number[] = [];
-  for (let i = 0; i < newIsrLength; i++) newIsr.push(reader.int32());
+  const newIsr: number[] = new Array(newIsrLength);
+  for (let i = 0; i < newIsrLength; i++) newIsr[i] = reader.int32();
   const newIsrWithEpochsLength = version === 3 ? reader.compactArrayLength(13) : 0;
-  const newIsrWithEpochs: AlterPartitionRequestBrokerState[] = [];
-  for (let i = 0; i < newIsrWithEpochsLength; i++) newIsrWithEpochs.push(readAlterPartitionRequestBrokerState(reader, version));
+  const newIsrWithEpochs: AlterPartitionRequestBrokerState[] = new Array(newIsrWithEpochsLength);
+  for (let i = 0; i < newIsrWithEpochsLength; i++) newIsrWithEpochs[i] = readAlterPartitionRequestBrokerState(reader, version);
   const leaderRecoveryState = reader.int8();
   const partitionEpoch = reader.int32();
   reader.skipTags();
@@ -83,8 +83,8 @@ function readAlterPartitionRequestPartitionData(reader: Reader, version: number)
 function readAlterPartitionRequestTopicData(reader: Reader, version: number): AlterPartitionRequestTopicData {
   const topicId = reader.uuid();
   const partitionsLength = reader.compactArrayLength(15);
-  const partitions: AlterPartitionRequestPartitionData[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(readAlterPartitionRequestPartitionData(reader, version));
+  const partitions: AlterPartitionRequestPartitionData[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = readAlterPartitionRequestPartitionData(reader, version);
   reader.skipTags();
   return { topicId, partitions };
 }
@@ -93,8 +93,8 @@ export function readAlterPartitionRequest(reader: Reader, version: number): Alte
   const brokerId = reader.int32();
   const brokerEpoch = reader.int64();
   const topicsLength = reader.compactArrayLength(18);
-  const topics: AlterPartitionRequestTopicData[] = [];
-  for (let i = 0; i < topicsLength; i++) topics.push(readAlterPartitionRequestTopicData(reader, version));
+  const topics: AlterPartitionRequestTopicData[] = new Array(topicsLength);
+  for (let i = 0; i < topicsLength; i++) topics[i] = readAlterPartitionRequestTopicData(reader, version);
   reader.skipTags();
   return { brokerId, brokerEpoch, topics };
 }
@@ -189,8 +189,8 @@ function readAlterPartitionResponsePartitionData(reader: Reader, _version: numbe
   const leaderId = reader.int32();
   const leaderEpoch = reader.int32();
   const isrLength = reader.compactArrayLength(4);
-  const isr: number[] = [];
-  for (let i = 0; i < isrLength; i++) isr.push(reader.int32());
+  const isr: number[] = new Array(isrLength);
+  for (let i = 0; i < isrLength; i++) isr[i] = reader.int32();
   const leaderRecoveryState = reader.int8();
   const partitionEpoch = reader.int32();
   reader.skipTags();
@@ -200,8 +200,8 @@ function readAlterPartitionResponsePartitionData(reader: Reader, _version: numbe
 function readAlterPartitionResponseTopicData(reader: Reader, version: number): AlterPartitionResponseTopicData {
   const topicId = reader.uuid();
   const partitionsLength = reader.compactArrayLength(21);
-  const partitions: AlterPartitionResponsePartitionData[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(readAlterPartitionResponsePartitionData(reader, version));
+  const partitions: AlterPartitionResponsePartitionData[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = readAlterPartitionResponsePartitionData(reader, version);
   reader.skipTags();
   return { topicId, partitions };
 }
@@ -210,8 +210,8 @@ export function readAlterPartitionResponse(reader: Reader, version: number): Alt
   const throttleTimeMs = reader.int32();
   const errorCode = reader.int16();
   const topicsLength = reader.compactArrayLength(18);
-  const topics: AlterPartitionResponseTopicData[] = [];
-  for (let i = 0; i < topicsLength; i++) topics.push(readAlterPartitionResponseTopicData(reader, version));
+  const topics: AlterPartitionResponseTopicData[] = new Array(topicsLength);
+  for (let i = 0; i < topicsLength; i++) topics[i] = readAlterPartitionResponseTopicData(reader, version);
   reader.skipTags();
   return { throttleTimeMs, errorCode, topics };
 }

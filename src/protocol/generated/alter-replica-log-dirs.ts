@@ -37,8 +37,8 @@ function readAlterReplicaLogDirsRequestAlterReplicaLogDirTopic(reader: Reader, v
   const flexible = version === 2;
   const name = flexible ? reader.compactString() : reader.string();
   const partitionsLength = flexible ? reader.compactArrayLength(4) : reader.arrayLength(4);
-  const partitions: number[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(reader.int32());
+  const partitions: number[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = reader.int32();
   if (flexible) reader.skipTags();
   return { name, partitions };
 }
@@ -47,8 +47,8 @@ function readAlterReplicaLogDirsRequestAlterReplicaLogDir(reader: Reader, versio
   const flexible = version === 2;
   const path = flexible ? reader.compactString() : reader.string();
   const topicsLength = flexible ? reader.compactArrayLength(3) : reader.arrayLength(3);
-  const topics: AlterReplicaLogDirsRequestAlterReplicaLogDirTopic[] = [];
-  for (let i = 0; i < topicsLength; i++) topics.push(readAlterReplicaLogDirsRequestAlterReplicaLogDirTopic(reader, version));
+  const topics: AlterReplicaLogDirsRequestAlterReplicaLogDirTopic[] = new Array(topicsLength);
+  for (let i = 0; i < topicsLength; i++) topics[i] = readAlterReplicaLogDirsRequestAlterReplicaLogDirTopic(reader, version);
   if (flexible) reader.skipTags();
   return { path, topics };
 }
@@ -56,8 +56,8 @@ function readAlterReplicaLogDirsRequestAlterReplicaLogDir(reader: Reader, versio
 export function readAlterReplicaLogDirsRequest(reader: Reader, version: number): AlterReplicaLogDirsRequest {
   const flexible = version === 2;
   const dirsLength = flexible ? reader.compactArrayLength(3) : reader.arrayLength(3);
-  const dirs: AlterReplicaLogDirsRequestAlterReplicaLogDir[] = [];
-  for (let i = 0; i < dirsLength; i++) dirs.push(readAlterReplicaLogDirsRequestAlterReplicaLogDir(reader, version));
+  const dirs: AlterReplicaLogDirsRequestAlterReplicaLogDir[] = new Array(dirsLength);
+  for (let i = 0; i < dirsLength; i++) dirs[i] = readAlterReplicaLogDirsRequestAlterReplicaLogDir(reader, version);
   if (flexible) reader.skipTags();
   return { dirs };
 }
@@ -136,8 +136,8 @@ function readAlterReplicaLogDirsResponseAlterReplicaLogDirTopicResult(reader: Re
   const flexible = version === 2;
   const topicName = flexible ? reader.compactString() : reader.string();
   const partitionsLength = flexible ? reader.compactArrayLength(6) : reader.arrayLength(6);
-  const partitions: AlterReplicaLogDirsResponseAlterReplicaLogDirPartitionResult[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(readAlterReplicaLogDirsResponseAlterReplicaLogDirPartitionResult(reader, version));
+  const partitions: AlterReplicaLogDirsResponseAlterReplicaLogDirPartitionResult[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = readAlterReplicaLogDirsResponseAlterReplicaLogDirPartitionResult(reader, version);
   if (flexible) reader.skipTags();
   return { topicName, partitions };
 }
@@ -146,8 +146,8 @@ export function readAlterReplicaLogDirsResponse(reader: Reader, version: number)
   const flexible = version === 2;
   const throttleTimeMs = reader.int32();
   const resultsLength = flexible ? reader.compactArrayLength(3) : reader.arrayLength(3);
-  const results: AlterReplicaLogDirsResponseAlterReplicaLogDirTopicResult[] = [];
-  for (let i = 0; i < resultsLength; i++) results.push(readAlterReplicaLogDirsResponseAlterReplicaLogDirTopicResult(reader, version));
+  const results: AlterReplicaLogDirsResponseAlterReplicaLogDirTopicResult[] = new Array(resultsLength);
+  for (let i = 0; i < resultsLength; i++) results[i] = readAlterReplicaLogDirsResponseAlterReplicaLogDirTopicResult(reader, version);
   if (flexible) reader.skipTags();
   return { throttleTimeMs, results };
 }

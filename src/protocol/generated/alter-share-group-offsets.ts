@@ -45,8 +45,8 @@ function readAlterShareGroupOffsetsRequestPartition(reader: Reader, _version: nu
 function readAlterShareGroupOffsetsRequestTopic(reader: Reader, version: number): AlterShareGroupOffsetsRequestTopic {
   const topicName = reader.compactString();
   const partitionsLength = reader.compactArrayLength(13);
-  const partitions: AlterShareGroupOffsetsRequestPartition[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(readAlterShareGroupOffsetsRequestPartition(reader, version));
+  const partitions: AlterShareGroupOffsetsRequestPartition[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = readAlterShareGroupOffsetsRequestPartition(reader, version);
   reader.skipTags();
   return { topicName, partitions };
 }
@@ -54,8 +54,8 @@ function readAlterShareGroupOffsetsRequestTopic(reader: Reader, version: number)
 export function readAlterShareGroupOffsetsRequest(reader: Reader, version: number): AlterShareGroupOffsetsRequest {
   const groupId = reader.compactString();
   const topicsLength = reader.compactArrayLength(3);
-  const topics: AlterShareGroupOffsetsRequestTopic[] = [];
-  for (let i = 0; i < topicsLength; i++) topics.push(readAlterShareGroupOffsetsRequestTopic(reader, version));
+  const topics: AlterShareGroupOffsetsRequestTopic[] = new Array(topicsLength);
+  for (let i = 0; i < topicsLength; i++) topics[i] = readAlterShareGroupOffsetsRequestTopic(reader, version);
   reader.skipTags();
   return { groupId, topics };
 }
@@ -133,8 +133,8 @@ function readAlterShareGroupOffsetsResponseTopic(reader: Reader, version: number
   const topicName = reader.compactString();
   const topicId = reader.uuid();
   const partitionsLength = reader.compactArrayLength(8);
-  const partitions: AlterShareGroupOffsetsResponsePartition[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(readAlterShareGroupOffsetsResponsePartition(reader, version));
+  const partitions: AlterShareGroupOffsetsResponsePartition[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = readAlterShareGroupOffsetsResponsePartition(reader, version);
   reader.skipTags();
   return { topicName, topicId, partitions };
 }
@@ -144,8 +144,8 @@ export function readAlterShareGroupOffsetsResponse(reader: Reader, version: numb
   const errorCode = reader.int16();
   const errorMessage = reader.compactNullableString();
   const responsesLength = reader.compactArrayLength(19);
-  const responses: AlterShareGroupOffsetsResponseTopic[] = [];
-  for (let i = 0; i < responsesLength; i++) responses.push(readAlterShareGroupOffsetsResponseTopic(reader, version));
+  const responses: AlterShareGroupOffsetsResponseTopic[] = new Array(responsesLength);
+  for (let i = 0; i < responsesLength; i++) responses[i] = readAlterShareGroupOffsetsResponseTopic(reader, version);
   reader.skipTags();
   return { throttleTimeMs, errorCode, errorMessage, responses };
 }

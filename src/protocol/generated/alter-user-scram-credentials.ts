@@ -60,11 +60,11 @@ function readAlterUserScramCredentialsRequestScramCredentialUpsertion(reader: Re
 
 export function readAlterUserScramCredentialsRequest(reader: Reader, version: number): AlterUserScramCredentialsRequest {
   const deletionsLength = reader.compactArrayLength(3);
-  const deletions: AlterUserScramCredentialsRequestScramCredentialDeletion[] = [];
-  for (let i = 0; i < deletionsLength; i++) deletions.push(readAlterUserScramCredentialsRequestScramCredentialDeletion(reader, version));
+  const deletions: AlterUserScramCredentialsRequestScramCredentialDeletion[] = new Array(deletionsLength);
+  for (let i = 0; i < deletionsLength; i++) deletions[i] = readAlterUserScramCredentialsRequestScramCredentialDeletion(reader, version);
   const upsertionsLength = reader.compactArrayLength(9);
-  const upsertions: AlterUserScramCredentialsRequestScramCredentialUpsertion[] = [];
-  for (let i = 0; i < upsertionsLength; i++) upsertions.push(readAlterUserScramCredentialsRequestScramCredentialUpsertion(reader, version));
+  const upsertions: AlterUserScramCredentialsRequestScramCredentialUpsertion[] = new Array(upsertionsLength);
+  for (let i = 0; i < upsertionsLength; i++) upsertions[i] = readAlterUserScramCredentialsRequestScramCredentialUpsertion(reader, version);
   reader.skipTags();
   return { deletions, upsertions };
 }
@@ -128,8 +128,8 @@ function readAlterUserScramCredentialsResponseAlterUserScramCredentialsResult(re
 export function readAlterUserScramCredentialsResponse(reader: Reader, version: number): AlterUserScramCredentialsResponse {
   const throttleTimeMs = reader.int32();
   const resultsLength = reader.compactArrayLength(5);
-  const results: AlterUserScramCredentialsResponseAlterUserScramCredentialsResult[] = [];
-  for (let i = 0; i < resultsLength; i++) results.push(readAlterUserScramCredentialsResponseAlterUserScramCredentialsResult(reader, version));
+  const results: AlterUserScramCredentialsResponseAlterUserScramCredentialsResult[] = new Array(resultsLength);
+  for (let i = 0; i < resultsLength; i++) results[i] = readAlterUserScramCredentialsResponseAlterUserScramCredentialsResult(reader, version);
   reader.skipTags();
   return { throttleTimeMs, results };
 }

@@ -141,8 +141,8 @@ export function readApiVersionsResponse(reader: Reader, version: number): ApiVer
   const flexible = version >= 3;
   const errorCode = reader.int16();
   const apiKeysLength = flexible ? reader.compactArrayLength(6) : reader.arrayLength(6);
-  const apiKeys: ApiVersionsResponseApiVersion[] = [];
-  for (let i = 0; i < apiKeysLength; i++) apiKeys.push(readApiVersionsResponseApiVersion(reader, version));
+  const apiKeys: ApiVersionsResponseApiVersion[] = new Array(apiKeysLength);
+  for (let i = 0; i < apiKeysLength; i++) apiKeys[i] = readApiVersionsResponseApiVersion(reader, version);
   const throttleTimeMs = version >= 1 ? reader.int32() : 0;
   let supportedFeatures: ApiVersionsResponseSupportedFeatureKey[] = [];
   let finalizedFeaturesEpoch: number = -1;
@@ -155,8 +155,8 @@ export function readApiVersionsResponse(reader: Reader, version: number): ApiVer
       switch (tag) {
         case 0: {
           const supportedFeaturesLength = reader.compactArrayLength(6);
-          supportedFeatures = [];
-          for (let i = 0; i < supportedFeaturesLength; i++) supportedFeatures.push(readApiVersionsResponseSupportedFeatureKey(reader, version));
+          supportedFeatures = new Array(supportedFeaturesLength);
+          for (let i = 0; i < supportedFeaturesLength; i++) supportedFeatures[i] = readApiVersionsResponseSupportedFeatureKey(reader, version);
           break;
         }
         case 1: {
@@ -165,8 +165,8 @@ export function readApiVersionsResponse(reader: Reader, version: number): ApiVer
         }
         case 2: {
           const finalizedFeaturesLength = reader.compactArrayLength(6);
-          finalizedFeatures = [];
-          for (let i = 0; i < finalizedFeaturesLength; i++) finalizedFeatures.push(readApiVersionsResponseFinalizedFeatureKey(reader, version));
+          finalizedFeatures = new Array(finalizedFeaturesLength);
+          for (let i = 0; i < finalizedFeaturesLength; i++) finalizedFeatures[i] = readApiVersionsResponseFinalizedFeatureKey(reader, version);
           break;
         }
         case 3: {

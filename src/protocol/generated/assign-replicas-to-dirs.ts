@@ -54,8 +54,8 @@ function readAssignReplicasToDirsRequestPartitionData(reader: Reader, _version: 
 function readAssignReplicasToDirsRequestTopicData(reader: Reader, version: number): AssignReplicasToDirsRequestTopicData {
   const topicId = reader.uuid();
   const partitionsLength = reader.compactArrayLength(5);
-  const partitions: AssignReplicasToDirsRequestPartitionData[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(readAssignReplicasToDirsRequestPartitionData(reader, version));
+  const partitions: AssignReplicasToDirsRequestPartitionData[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = readAssignReplicasToDirsRequestPartitionData(reader, version);
   reader.skipTags();
   return { topicId, partitions };
 }
@@ -63,8 +63,8 @@ function readAssignReplicasToDirsRequestTopicData(reader: Reader, version: numbe
 function readAssignReplicasToDirsRequestDirectoryData(reader: Reader, version: number): AssignReplicasToDirsRequestDirectoryData {
   const id = reader.uuid();
   const topicsLength = reader.compactArrayLength(18);
-  const topics: AssignReplicasToDirsRequestTopicData[] = [];
-  for (let i = 0; i < topicsLength; i++) topics.push(readAssignReplicasToDirsRequestTopicData(reader, version));
+  const topics: AssignReplicasToDirsRequestTopicData[] = new Array(topicsLength);
+  for (let i = 0; i < topicsLength; i++) topics[i] = readAssignReplicasToDirsRequestTopicData(reader, version);
   reader.skipTags();
   return { id, topics };
 }
@@ -73,8 +73,8 @@ export function readAssignReplicasToDirsRequest(reader: Reader, version: number)
   const brokerId = reader.int32();
   const brokerEpoch = reader.int64();
   const directoriesLength = reader.compactArrayLength(18);
-  const directories: AssignReplicasToDirsRequestDirectoryData[] = [];
-  for (let i = 0; i < directoriesLength; i++) directories.push(readAssignReplicasToDirsRequestDirectoryData(reader, version));
+  const directories: AssignReplicasToDirsRequestDirectoryData[] = new Array(directoriesLength);
+  for (let i = 0; i < directoriesLength; i++) directories[i] = readAssignReplicasToDirsRequestDirectoryData(reader, version);
   reader.skipTags();
   return { brokerId, brokerEpoch, directories };
 }
@@ -162,8 +162,8 @@ function readAssignReplicasToDirsResponsePartitionData(reader: Reader, _version:
 function readAssignReplicasToDirsResponseTopicData(reader: Reader, version: number): AssignReplicasToDirsResponseTopicData {
   const topicId = reader.uuid();
   const partitionsLength = reader.compactArrayLength(7);
-  const partitions: AssignReplicasToDirsResponsePartitionData[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(readAssignReplicasToDirsResponsePartitionData(reader, version));
+  const partitions: AssignReplicasToDirsResponsePartitionData[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = readAssignReplicasToDirsResponsePartitionData(reader, version);
   reader.skipTags();
   return { topicId, partitions };
 }
@@ -171,8 +171,8 @@ function readAssignReplicasToDirsResponseTopicData(reader: Reader, version: numb
 function readAssignReplicasToDirsResponseDirectoryData(reader: Reader, version: number): AssignReplicasToDirsResponseDirectoryData {
   const id = reader.uuid();
   const topicsLength = reader.compactArrayLength(18);
-  const topics: AssignReplicasToDirsResponseTopicData[] = [];
-  for (let i = 0; i < topicsLength; i++) topics.push(readAssignReplicasToDirsResponseTopicData(reader, version));
+  const topics: AssignReplicasToDirsResponseTopicData[] = new Array(topicsLength);
+  for (let i = 0; i < topicsLength; i++) topics[i] = readAssignReplicasToDirsResponseTopicData(reader, version);
   reader.skipTags();
   return { id, topics };
 }
@@ -181,8 +181,8 @@ export function readAssignReplicasToDirsResponse(reader: Reader, version: number
   const throttleTimeMs = reader.int32();
   const errorCode = reader.int16();
   const directoriesLength = reader.compactArrayLength(18);
-  const directories: AssignReplicasToDirsResponseDirectoryData[] = [];
-  for (let i = 0; i < directoriesLength; i++) directories.push(readAssignReplicasToDirsResponseDirectoryData(reader, version));
+  const directories: AssignReplicasToDirsResponseDirectoryData[] = new Array(directoriesLength);
+  for (let i = 0; i < directoriesLength; i++) directories[i] = readAssignReplicasToDirsResponseDirectoryData(reader, version);
   reader.skipTags();
   return { throttleTimeMs, errorCode, directories };
 }

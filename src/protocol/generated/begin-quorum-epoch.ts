@@ -73,8 +73,8 @@ function readBeginQuorumEpochRequestTopicData(reader: Reader, version: number): 
   const flexible = version === 1;
   const topicName = flexible ? reader.compactString() : reader.string();
   const partitionsLength = flexible ? reader.compactArrayLength(12) : reader.arrayLength(12);
-  const partitions: BeginQuorumEpochRequestPartitionData[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(readBeginQuorumEpochRequestPartitionData(reader, version));
+  const partitions: BeginQuorumEpochRequestPartitionData[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = readBeginQuorumEpochRequestPartitionData(reader, version);
   if (flexible) reader.skipTags();
   return { topicName, partitions };
 }
@@ -92,11 +92,11 @@ export function readBeginQuorumEpochRequest(reader: Reader, version: number): Be
   const clusterId = flexible ? reader.compactNullableString() : reader.nullableString();
   const voterId = version === 1 ? reader.int32() : -1;
   const topicsLength = flexible ? reader.compactArrayLength(3) : reader.arrayLength(3);
-  const topics: BeginQuorumEpochRequestTopicData[] = [];
-  for (let i = 0; i < topicsLength; i++) topics.push(readBeginQuorumEpochRequestTopicData(reader, version));
+  const topics: BeginQuorumEpochRequestTopicData[] = new Array(topicsLength);
+  for (let i = 0; i < topicsLength; i++) topics[i] = readBeginQuorumEpochRequestTopicData(reader, version);
   const leaderEndpointsLength = version === 1 ? reader.compactArrayLength(5) : 0;
-  const leaderEndpoints: BeginQuorumEpochRequestLeaderEndpoint[] = [];
-  for (let i = 0; i < leaderEndpointsLength; i++) leaderEndpoints.push(readBeginQuorumEpochRequestLeaderEndpoint(reader, version));
+  const leaderEndpoints: BeginQuorumEpochRequestLeaderEndpoint[] = new Array(leaderEndpointsLength);
+  for (let i = 0; i < leaderEndpointsLength; i++) leaderEndpoints[i] = readBeginQuorumEpochRequestLeaderEndpoint(reader, version);
   if (flexible) reader.skipTags();
   return { clusterId, voterId, topics, leaderEndpoints };
 }
@@ -214,8 +214,8 @@ function readBeginQuorumEpochResponseTopicData(reader: Reader, version: number):
   const flexible = version === 1;
   const topicName = flexible ? reader.compactString() : reader.string();
   const partitionsLength = flexible ? reader.compactArrayLength(14) : reader.arrayLength(14);
-  const partitions: BeginQuorumEpochResponsePartitionData[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(readBeginQuorumEpochResponsePartitionData(reader, version));
+  const partitions: BeginQuorumEpochResponsePartitionData[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = readBeginQuorumEpochResponsePartitionData(reader, version);
   if (flexible) reader.skipTags();
   return { topicName, partitions };
 }
@@ -232,8 +232,8 @@ export function readBeginQuorumEpochResponse(reader: Reader, version: number): B
   const flexible = version === 1;
   const errorCode = reader.int16();
   const topicsLength = flexible ? reader.compactArrayLength(3) : reader.arrayLength(3);
-  const topics: BeginQuorumEpochResponseTopicData[] = [];
-  for (let i = 0; i < topicsLength; i++) topics.push(readBeginQuorumEpochResponseTopicData(reader, version));
+  const topics: BeginQuorumEpochResponseTopicData[] = new Array(topicsLength);
+  for (let i = 0; i < topicsLength; i++) topics[i] = readBeginQuorumEpochResponseTopicData(reader, version);
   let nodeEndpoints: BeginQuorumEpochResponseNodeEndpoint[] = [];
   if (flexible) {
     for (let tags = reader.tagCount(); tags > 0; tags--) {
@@ -242,8 +242,8 @@ export function readBeginQuorumEpochResponse(reader: Reader, version: number): B
       switch (tag) {
         case 0: {
           const nodeEndpointsLength = reader.compactArrayLength(8);
-          nodeEndpoints = [];
-          for (let i = 0; i < nodeEndpointsLength; i++) nodeEndpoints.push(readBeginQuorumEpochResponseNodeEndpoint(reader, version));
+          nodeEndpoints = new Array(nodeEndpointsLength);
+          for (let i = 0; i < nodeEndpointsLength; i++) nodeEndpoints[i] = readBeginQuorumEpochResponseNodeEndpoint(reader, version);
           break;
         }
         default:

@@ -43,16 +43,16 @@ export function readBrokerHeartbeatRequest(reader: Reader, version: number): Bro
       case 0: {
         if (version >= 1) {
           const offlineLogDirsLength = reader.compactArrayLength(16);
-          offlineLogDirs = [];
-          for (let i = 0; i < offlineLogDirsLength; i++) offlineLogDirs.push(reader.uuid());
+          offlineLogDirs = new Array(offlineLogDirsLength);
+          for (let i = 0; i < offlineLogDirsLength; i++) offlineLogDirs[i] = reader.uuid();
         } else reader.skipTo(end);
         break;
       }
       case 1: {
         if (version === 2) {
           const cordonedLogDirsLength = reader.compactNullableArrayLength(16);
-          cordonedLogDirs = cordonedLogDirsLength < 0 ? null : [];
-          for (let i = 0; i < cordonedLogDirsLength; i++) cordonedLogDirs!.push(reader.uuid());
+          cordonedLogDirs = cordonedLogDirsLength < 0 ? null : new Array(cordonedLogDirsLength);
+          for (let i = 0; i < cordonedLogDirsLength; i++) cordonedLogDirs![i] = reader.uuid();
         } else reader.skipTo(end);
         break;
       }

@@ -17,8 +17,8 @@ export interface ConsumerGroupDescribeRequestInput {
 
 export function readConsumerGroupDescribeRequest(reader: Reader, _version: number): ConsumerGroupDescribeRequest {
   const groupIdsLength = reader.compactArrayLength(1);
-  const groupIds: string[] = [];
-  for (let i = 0; i < groupIdsLength; i++) groupIds.push(reader.compactString());
+  const groupIds: string[] = new Array(groupIdsLength);
+  for (let i = 0; i < groupIdsLength; i++) groupIds[i] = reader.compactString();
   const includeAuthorizedOperations = reader.bool();
   reader.skipTags();
   return { groupIds, includeAuthorizedOperations };
@@ -120,16 +120,16 @@ function readConsumerGroupDescribeResponseTopicPartitions(reader: Reader, _versi
   const topicId = reader.uuid();
   const topicName = reader.compactString();
   const partitionsLength = reader.compactArrayLength(4);
-  const partitions: number[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(reader.int32());
+  const partitions: number[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = reader.int32();
   reader.skipTags();
   return { topicId, topicName, partitions };
 }
 
 function readConsumerGroupDescribeResponseAssignment(reader: Reader, version: number): ConsumerGroupDescribeResponseAssignment {
   const topicPartitionsLength = reader.compactArrayLength(19);
-  const topicPartitions: ConsumerGroupDescribeResponseTopicPartitions[] = [];
-  for (let i = 0; i < topicPartitionsLength; i++) topicPartitions.push(readConsumerGroupDescribeResponseTopicPartitions(reader, version));
+  const topicPartitions: ConsumerGroupDescribeResponseTopicPartitions[] = new Array(topicPartitionsLength);
+  for (let i = 0; i < topicPartitionsLength; i++) topicPartitions[i] = readConsumerGroupDescribeResponseTopicPartitions(reader, version);
   reader.skipTags();
   return { topicPartitions };
 }
@@ -142,8 +142,8 @@ function readConsumerGroupDescribeResponseMember(reader: Reader, version: number
   const clientId = reader.compactString();
   const clientHost = reader.compactString();
   const subscribedTopicNamesLength = reader.compactArrayLength(1);
-  const subscribedTopicNames: string[] = [];
-  for (let i = 0; i < subscribedTopicNamesLength; i++) subscribedTopicNames.push(reader.compactString());
+  const subscribedTopicNames: string[] = new Array(subscribedTopicNamesLength);
+  for (let i = 0; i < subscribedTopicNamesLength; i++) subscribedTopicNames[i] = reader.compactString();
   const subscribedTopicRegex = reader.compactNullableString();
   const assignment = readConsumerGroupDescribeResponseAssignment(reader, version);
   const targetAssignment = readConsumerGroupDescribeResponseAssignment(reader, version);
@@ -161,8 +161,8 @@ function readConsumerGroupDescribeResponseDescribedGroup(reader: Reader, version
   const assignmentEpoch = reader.int32();
   const assignorName = reader.compactString();
   const membersLength = reader.compactArrayLength(16);
-  const members: ConsumerGroupDescribeResponseMember[] = [];
-  for (let i = 0; i < membersLength; i++) members.push(readConsumerGroupDescribeResponseMember(reader, version));
+  const members: ConsumerGroupDescribeResponseMember[] = new Array(membersLength);
+  for (let i = 0; i < membersLength; i++) members[i] = readConsumerGroupDescribeResponseMember(reader, version);
   const authorizedOperations = reader.int32();
   reader.skipTags();
   return { errorCode, errorMessage, groupId, groupState, groupEpoch, assignmentEpoch, assignorName, members, authorizedOperations };
@@ -171,8 +171,8 @@ function readConsumerGroupDescribeResponseDescribedGroup(reader: Reader, version
 export function readConsumerGroupDescribeResponse(reader: Reader, version: number): ConsumerGroupDescribeResponse {
   const throttleTimeMs = reader.int32();
   const groupsLength = reader.compactArrayLength(20);
-  const groups: ConsumerGroupDescribeResponseDescribedGroup[] = [];
-  for (let i = 0; i < groupsLength; i++) groups.push(readConsumerGroupDescribeResponseDescribedGroup(reader, version));
+  const groups: ConsumerGroupDescribeResponseDescribedGroup[] = new Array(groupsLength);
+  for (let i = 0; i < groupsLength; i++) groups[i] = readConsumerGroupDescribeResponseDescribedGroup(reader, version);
   reader.skipTags();
   return { throttleTimeMs, groups };
 }

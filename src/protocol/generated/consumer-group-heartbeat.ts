@@ -46,8 +46,8 @@ export interface ConsumerGroupHeartbeatRequestInput {
 function readConsumerGroupHeartbeatRequestTopicPartitions(reader: Reader, _version: number): ConsumerGroupHeartbeatRequestTopicPartitions {
   const topicId = reader.uuid();
   const partitionsLength = reader.compactArrayLength(4);
-  const partitions: number[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(reader.int32());
+  const partitions: number[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = reader.int32();
   reader.skipTags();
   return { topicId, partitions };
 }
@@ -60,13 +60,13 @@ export function readConsumerGroupHeartbeatRequest(reader: Reader, version: numbe
   const rackId = reader.compactNullableString();
   const rebalanceTimeoutMs = reader.int32();
   const subscribedTopicNamesLength = reader.compactNullableArrayLength(1);
-  const subscribedTopicNames: string[] | null = subscribedTopicNamesLength < 0 ? null : [];
-  for (let i = 0; i < subscribedTopicNamesLength; i++) subscribedTopicNames!.push(reader.compactString());
+  const subscribedTopicNames: string[] | null = subscribedTopicNamesLength < 0 ? null : new Array(subscribedTopicNamesLength);
+  for (let i = 0; i < subscribedTopicNamesLength; i++) subscribedTopicNames![i] = reader.compactString();
   const subscribedTopicRegex = version === 1 ? reader.compactNullableString() : null;
   const serverAssignor = reader.compactNullableString();
   const topicPartitionsLength = reader.compactNullableArrayLength(18);
-  const topicPartitions: ConsumerGroupHeartbeatRequestTopicPartitions[] | null = topicPartitionsLength < 0 ? null : [];
-  for (let i = 0; i < topicPartitionsLength; i++) topicPartitions!.push(readConsumerGroupHeartbeatRequestTopicPartitions(reader, version));
+  const topicPartitions: ConsumerGroupHeartbeatRequestTopicPartitions[] | null = topicPartitionsLength < 0 ? null : new Array(topicPartitionsLength);
+  for (let i = 0; i < topicPartitionsLength; i++) topicPartitions![i] = readConsumerGroupHeartbeatRequestTopicPartitions(reader, version);
   reader.skipTags();
   return { groupId, memberId, memberEpoch, instanceId, rackId, rebalanceTimeoutMs, subscribedTopicNames, subscribedTopicRegex, serverAssignor, topicPartitions };
 }
@@ -141,16 +141,16 @@ export interface ConsumerGroupHeartbeatResponseInput {
 function readConsumerGroupHeartbeatResponseTopicPartitions(reader: Reader, _version: number): ConsumerGroupHeartbeatResponseTopicPartitions {
   const topicId = reader.uuid();
   const partitionsLength = reader.compactArrayLength(4);
-  const partitions: number[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(reader.int32());
+  const partitions: number[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = reader.int32();
   reader.skipTags();
   return { topicId, partitions };
 }
 
 function readConsumerGroupHeartbeatResponseAssignment(reader: Reader, version: number): ConsumerGroupHeartbeatResponseAssignment {
   const topicPartitionsLength = reader.compactArrayLength(18);
-  const topicPartitions: ConsumerGroupHeartbeatResponseTopicPartitions[] = [];
-  for (let i = 0; i < topicPartitionsLength; i++) topicPartitions.push(readConsumerGroupHeartbeatResponseTopicPartitions(reader, version));
+  const topicPartitions: ConsumerGroupHeartbeatResponseTopicPartitions[] = new Array(topicPartitionsLength);
+  for (let i = 0; i < topicPartitionsLength; i++) topicPartitions[i] = readConsumerGroupHeartbeatResponseTopicPartitions(reader, version);
   reader.skipTags();
   return { topicPartitions };
 }

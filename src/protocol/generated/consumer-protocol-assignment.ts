@@ -27,15 +27,15 @@ export interface ConsumerProtocolAssignmentInput {
 function readConsumerProtocolAssignmentTopicPartition(reader: Reader, _version: number): ConsumerProtocolAssignmentTopicPartition {
   const topic = reader.string();
   const partitionsLength = reader.arrayLength(4);
-  const partitions: number[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(reader.int32());
+  const partitions: number[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = reader.int32();
   return { topic, partitions };
 }
 
 export function readConsumerProtocolAssignment(reader: Reader, version: number): ConsumerProtocolAssignment {
   const assignedPartitionsLength = reader.arrayLength(6);
-  const assignedPartitions: ConsumerProtocolAssignmentTopicPartition[] = [];
-  for (let i = 0; i < assignedPartitionsLength; i++) assignedPartitions.push(readConsumerProtocolAssignmentTopicPartition(reader, version));
+  const assignedPartitions: ConsumerProtocolAssignmentTopicPartition[] = new Array(assignedPartitionsLength);
+  for (let i = 0; i < assignedPartitionsLength; i++) assignedPartitions[i] = readConsumerProtocolAssignmentTopicPartition(reader, version);
   const userData = reader.nullableBytes();
   return { assignedPartitions, userData };
 }

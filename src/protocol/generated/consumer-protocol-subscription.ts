@@ -36,19 +36,19 @@ export interface ConsumerProtocolSubscriptionInput {
 function readConsumerProtocolSubscriptionTopicPartition(reader: Reader, _version: number): ConsumerProtocolSubscriptionTopicPartition {
   const topic = reader.string();
   const partitionsLength = reader.arrayLength(4);
-  const partitions: number[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(reader.int32());
+  const partitions: number[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = reader.int32();
   return { topic, partitions };
 }
 
 export function readConsumerProtocolSubscription(reader: Reader, version: number): ConsumerProtocolSubscription {
   const topicsLength = reader.arrayLength(2);
-  const topics: string[] = [];
-  for (let i = 0; i < topicsLength; i++) topics.push(reader.string());
+  const topics: string[] = new Array(topicsLength);
+  for (let i = 0; i < topicsLength; i++) topics[i] = reader.string();
   const userData = reader.nullableBytes();
   const ownedPartitionsLength = version >= 1 ? reader.arrayLength(6) : 0;
-  const ownedPartitions: ConsumerProtocolSubscriptionTopicPartition[] = [];
-  for (let i = 0; i < ownedPartitionsLength; i++) ownedPartitions.push(readConsumerProtocolSubscriptionTopicPartition(reader, version));
+  const ownedPartitions: ConsumerProtocolSubscriptionTopicPartition[] = new Array(ownedPartitionsLength);
+  for (let i = 0; i < ownedPartitionsLength; i++) ownedPartitions[i] = readConsumerProtocolSubscriptionTopicPartition(reader, version);
   const generationId = version >= 2 ? reader.int32() : -1;
   const rackId = version === 3 ? reader.nullableString() : null;
   return { topics, userData, ownedPartitions, generationId, rackId };

@@ -69,11 +69,11 @@ export function readControllerRegistrationRequest(reader: Reader, version: numbe
   const incarnationId = reader.uuid();
   const zkMigrationReady = reader.bool();
   const listenersLength = reader.compactArrayLength(7);
-  const listeners: ControllerRegistrationRequestListener[] = [];
-  for (let i = 0; i < listenersLength; i++) listeners.push(readControllerRegistrationRequestListener(reader, version));
+  const listeners: ControllerRegistrationRequestListener[] = new Array(listenersLength);
+  for (let i = 0; i < listenersLength; i++) listeners[i] = readControllerRegistrationRequestListener(reader, version);
   const featuresLength = reader.compactArrayLength(6);
-  const features: ControllerRegistrationRequestFeature[] = [];
-  for (let i = 0; i < featuresLength; i++) features.push(readControllerRegistrationRequestFeature(reader, version));
+  const features: ControllerRegistrationRequestFeature[] = new Array(featuresLength);
+  for (let i = 0; i < featuresLength; i++) features[i] = readControllerRegistrationRequestFeature(reader, version);
   reader.skipTags();
   return { controllerId, incarnationId, zkMigrationReady, listeners, features };
 }

@@ -49,8 +49,8 @@ function readCreateAclsRequestAclCreation(reader: Reader, version: number): Crea
 export function readCreateAclsRequest(reader: Reader, version: number): CreateAclsRequest {
   const flexible = version >= 2;
   const creationsLength = flexible ? reader.compactArrayLength(8) : reader.arrayLength(8);
-  const creations: CreateAclsRequestAclCreation[] = [];
-  for (let i = 0; i < creationsLength; i++) creations.push(readCreateAclsRequestAclCreation(reader, version));
+  const creations: CreateAclsRequestAclCreation[] = new Array(creationsLength);
+  for (let i = 0; i < creationsLength; i++) creations[i] = readCreateAclsRequestAclCreation(reader, version);
   if (flexible) reader.skipTags();
   return { creations };
 }
@@ -112,8 +112,8 @@ export function readCreateAclsResponse(reader: Reader, version: number): CreateA
   const flexible = version >= 2;
   const throttleTimeMs = reader.int32();
   const resultsLength = flexible ? reader.compactArrayLength(4) : reader.arrayLength(4);
-  const results: CreateAclsResponseAclCreationResult[] = [];
-  for (let i = 0; i < resultsLength; i++) results.push(readCreateAclsResponseAclCreationResult(reader, version));
+  const results: CreateAclsResponseAclCreationResult[] = new Array(resultsLength);
+  for (let i = 0; i < resultsLength; i++) results[i] = readCreateAclsResponseAclCreationResult(reader, version);
   if (flexible) reader.skipTags();
   return { throttleTimeMs, results };
 }

@@ -45,8 +45,8 @@ export function readCreateDelegationTokenRequest(reader: Reader, version: number
   const ownerPrincipalType = version === 3 ? reader.compactNullableString() : '';
   const ownerPrincipalName = version === 3 ? reader.compactNullableString() : '';
   const renewersLength = flexible ? reader.compactArrayLength(3) : reader.arrayLength(3);
-  const renewers: CreateDelegationTokenRequestCreatableRenewers[] = [];
-  for (let i = 0; i < renewersLength; i++) renewers.push(readCreateDelegationTokenRequestCreatableRenewers(reader, version));
+  const renewers: CreateDelegationTokenRequestCreatableRenewers[] = new Array(renewersLength);
+  for (let i = 0; i < renewersLength; i++) renewers[i] = readCreateDelegationTokenRequestCreatableRenewers(reader, version);
   const maxLifetimeMs = reader.int64();
   if (flexible) reader.skipTags();
   return { ownerPrincipalType, ownerPrincipalName, renewers, maxLifetimeMs };

@@ -47,17 +47,17 @@ function readCreateLinkRequestOption(reader: Reader, _version: number): CreateLi
 export function readCreateLinkRequest(reader: Reader, version: number): CreateLinkRequest {
   const name = reader.compactString();
   const bootstrapServersLength = reader.compactArrayLength(1);
-  const bootstrapServers: string[] = [];
-  for (let i = 0; i < bootstrapServersLength; i++) bootstrapServers.push(reader.compactString());
+  const bootstrapServers: string[] = new Array(bootstrapServersLength);
+  for (let i = 0; i < bootstrapServersLength; i++) bootstrapServers[i] = reader.compactString();
   const topicPatternsLength = reader.compactArrayLength(1);
-  const topicPatterns: string[] = [];
-  for (let i = 0; i < topicPatternsLength; i++) topicPatterns.push(reader.compactString());
+  const topicPatterns: string[] = new Array(topicPatternsLength);
+  for (let i = 0; i < topicPatternsLength; i++) topicPatterns[i] = reader.compactString();
   const credentials = reader.compactString();
   const bytesPerSecond = reader.int64();
   const acceptsGaps = reader.bool();
   const optionsLength = reader.compactArrayLength(3);
-  const options: CreateLinkRequestOption[] = [];
-  for (let i = 0; i < optionsLength; i++) options.push(readCreateLinkRequestOption(reader, version));
+  const options: CreateLinkRequestOption[] = new Array(optionsLength);
+  for (let i = 0; i < optionsLength; i++) options[i] = readCreateLinkRequestOption(reader, version);
   const validateOnly = reader.bool();
   reader.skipTags();
   return { name, bootstrapServers, topicPatterns, credentials, bytesPerSecond, acceptsGaps, options, validateOnly };

@@ -40,8 +40,8 @@ export interface CreatePartitionsRequestInput {
 function readCreatePartitionsRequestCreatePartitionsAssignment(reader: Reader, version: number): CreatePartitionsRequestCreatePartitionsAssignment {
   const flexible = version >= 2;
   const brokerIdsLength = flexible ? reader.compactArrayLength(4) : reader.arrayLength(4);
-  const brokerIds: number[] = [];
-  for (let i = 0; i < brokerIdsLength; i++) brokerIds.push(reader.int32());
+  const brokerIds: number[] = new Array(brokerIdsLength);
+  for (let i = 0; i < brokerIdsLength; i++) brokerIds[i] = reader.int32();
   if (flexible) reader.skipTags();
   return { brokerIds };
 }
@@ -51,8 +51,8 @@ function readCreatePartitionsRequestCreatePartitionsTopic(reader: Reader, versio
   const name = flexible ? reader.compactString() : reader.string();
   const count = reader.int32();
   const assignmentsLength = flexible ? reader.compactNullableArrayLength(2) : reader.nullableArrayLength(2);
-  const assignments: CreatePartitionsRequestCreatePartitionsAssignment[] | null = assignmentsLength < 0 ? null : [];
-  for (let i = 0; i < assignmentsLength; i++) assignments!.push(readCreatePartitionsRequestCreatePartitionsAssignment(reader, version));
+  const assignments: CreatePartitionsRequestCreatePartitionsAssignment[] | null = assignmentsLength < 0 ? null : new Array(assignmentsLength);
+  for (let i = 0; i < assignmentsLength; i++) assignments![i] = readCreatePartitionsRequestCreatePartitionsAssignment(reader, version);
   if (flexible) reader.skipTags();
   return { name, count, assignments };
 }
@@ -60,8 +60,8 @@ function readCreatePartitionsRequestCreatePartitionsTopic(reader: Reader, versio
 export function readCreatePartitionsRequest(reader: Reader, version: number): CreatePartitionsRequest {
   const flexible = version >= 2;
   const topicsLength = flexible ? reader.compactArrayLength(7) : reader.arrayLength(7);
-  const topics: CreatePartitionsRequestCreatePartitionsTopic[] = [];
-  for (let i = 0; i < topicsLength; i++) topics.push(readCreatePartitionsRequestCreatePartitionsTopic(reader, version));
+  const topics: CreatePartitionsRequestCreatePartitionsTopic[] = new Array(topicsLength);
+  for (let i = 0; i < topicsLength; i++) topics[i] = readCreatePartitionsRequestCreatePartitionsTopic(reader, version);
   const timeoutMs = reader.int32();
   const validateOnly = reader.bool();
   if (flexible) reader.skipTags();
@@ -136,8 +136,8 @@ export function readCreatePartitionsResponse(reader: Reader, version: number): C
   const flexible = version >= 2;
   const throttleTimeMs = reader.int32();
   const resultsLength = flexible ? reader.compactArrayLength(5) : reader.arrayLength(5);
-  const results: CreatePartitionsResponseCreatePartitionsTopicResult[] = [];
-  for (let i = 0; i < resultsLength; i++) results.push(readCreatePartitionsResponseCreatePartitionsTopicResult(reader, version));
+  const results: CreatePartitionsResponseCreatePartitionsTopicResult[] = new Array(resultsLength);
+  for (let i = 0; i < resultsLength; i++) results[i] = readCreatePartitionsResponseCreatePartitionsTopicResult(reader, version);
   if (flexible) reader.skipTags();
   return { throttleTimeMs, results };
 }

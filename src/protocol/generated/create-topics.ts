@@ -58,8 +58,8 @@ function readCreateTopicsRequestCreatableReplicaAssignment(reader: Reader, versi
   const flexible = version >= 5;
   const partitionIndex = reader.int32();
   const brokerIdsLength = flexible ? reader.compactArrayLength(4) : reader.arrayLength(4);
-  const brokerIds: number[] = [];
-  for (let i = 0; i < brokerIdsLength; i++) brokerIds.push(reader.int32());
+  const brokerIds: number[] = new Array(brokerIdsLength);
+  for (let i = 0; i < brokerIdsLength; i++) brokerIds[i] = reader.int32();
   if (flexible) reader.skipTags();
   return { partitionIndex, brokerIds };
 }
@@ -78,11 +78,11 @@ function readCreateTopicsRequestCreatableTopic(reader: Reader, version: number):
   const numPartitions = reader.int32();
   const replicationFactor = reader.int16();
   const assignmentsLength = flexible ? reader.compactArrayLength(6) : reader.arrayLength(6);
-  const assignments: CreateTopicsRequestCreatableReplicaAssignment[] = [];
-  for (let i = 0; i < assignmentsLength; i++) assignments.push(readCreateTopicsRequestCreatableReplicaAssignment(reader, version));
+  const assignments: CreateTopicsRequestCreatableReplicaAssignment[] = new Array(assignmentsLength);
+  for (let i = 0; i < assignmentsLength; i++) assignments[i] = readCreateTopicsRequestCreatableReplicaAssignment(reader, version);
   const configsLength = flexible ? reader.compactArrayLength(3) : reader.arrayLength(3);
-  const configs: CreateTopicsRequestCreatableTopicConfig[] = [];
-  for (let i = 0; i < configsLength; i++) configs.push(readCreateTopicsRequestCreatableTopicConfig(reader, version));
+  const configs: CreateTopicsRequestCreatableTopicConfig[] = new Array(configsLength);
+  for (let i = 0; i < configsLength; i++) configs[i] = readCreateTopicsRequestCreatableTopicConfig(reader, version);
   if (flexible) reader.skipTags();
   return { name, numPartitions, replicationFactor, assignments, configs };
 }
@@ -90,8 +90,8 @@ function readCreateTopicsRequestCreatableTopic(reader: Reader, version: number):
 export function readCreateTopicsRequest(reader: Reader, version: number): CreateTopicsRequest {
   const flexible = version >= 5;
   const topicsLength = flexible ? reader.compactArrayLength(10) : reader.arrayLength(10);
-  const topics: CreateTopicsRequestCreatableTopic[] = [];
-  for (let i = 0; i < topicsLength; i++) topics.push(readCreateTopicsRequestCreatableTopic(reader, version));
+  const topics: CreateTopicsRequestCreatableTopic[] = new Array(topicsLength);
+  for (let i = 0; i < topicsLength; i++) topics[i] = readCreateTopicsRequestCreatableTopic(reader, version);
   const timeoutMs = reader.int32();
   const validateOnly = reader.bool();
   if (flexible) reader.skipTags();
@@ -218,8 +218,8 @@ function readCreateTopicsResponseCreatableTopicResult(reader: Reader, version: n
   const numPartitions = version >= 5 ? reader.int32() : -1;
   const replicationFactor = version >= 5 ? reader.int16() : -1;
   const configsLength = version >= 5 ? reader.compactNullableArrayLength(6) : 0;
-  const configs: CreateTopicsResponseCreatableTopicConfigs[] | null = configsLength < 0 ? null : [];
-  for (let i = 0; i < configsLength; i++) configs!.push(readCreateTopicsResponseCreatableTopicConfigs(reader, version));
+  const configs: CreateTopicsResponseCreatableTopicConfigs[] | null = configsLength < 0 ? null : new Array(configsLength);
+  for (let i = 0; i < configsLength; i++) configs![i] = readCreateTopicsResponseCreatableTopicConfigs(reader, version);
   let topicConfigErrorCode: number = 0;
   if (flexible) {
     for (let tags = reader.tagCount(); tags > 0; tags--) {
@@ -243,8 +243,8 @@ export function readCreateTopicsResponse(reader: Reader, version: number): Creat
   const flexible = version >= 5;
   const throttleTimeMs = reader.int32();
   const topicsLength = flexible ? reader.compactArrayLength(6) : reader.arrayLength(6);
-  const topics: CreateTopicsResponseCreatableTopicResult[] = [];
-  for (let i = 0; i < topicsLength; i++) topics.push(readCreateTopicsResponseCreatableTopicResult(reader, version));
+  const topics: CreateTopicsResponseCreatableTopicResult[] = new Array(topicsLength);
+  for (let i = 0; i < topicsLength; i++) topics[i] = readCreateTopicsResponseCreatableTopicResult(reader, version);
   if (flexible) reader.skipTags();
   return { throttleTimeMs, topics };
 }

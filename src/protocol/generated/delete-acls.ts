@@ -49,8 +49,8 @@ function readDeleteAclsRequestDeleteAclsFilter(reader: Reader, version: number):
 export function readDeleteAclsRequest(reader: Reader, version: number): DeleteAclsRequest {
   const flexible = version >= 2;
   const filtersLength = flexible ? reader.compactArrayLength(8) : reader.arrayLength(8);
-  const filters: DeleteAclsRequestDeleteAclsFilter[] = [];
-  for (let i = 0; i < filtersLength; i++) filters.push(readDeleteAclsRequestDeleteAclsFilter(reader, version));
+  const filters: DeleteAclsRequestDeleteAclsFilter[] = new Array(filtersLength);
+  for (let i = 0; i < filtersLength; i++) filters[i] = readDeleteAclsRequestDeleteAclsFilter(reader, version);
   if (flexible) reader.skipTags();
   return { filters };
 }
@@ -146,8 +146,8 @@ function readDeleteAclsResponseDeleteAclsFilterResult(reader: Reader, version: n
   const errorCode = reader.int16();
   const errorMessage = flexible ? reader.compactNullableString() : reader.nullableString();
   const matchingAclsLength = flexible ? reader.compactArrayLength(11) : reader.arrayLength(11);
-  const matchingAcls: DeleteAclsResponseDeleteAclsMatchingAcl[] = [];
-  for (let i = 0; i < matchingAclsLength; i++) matchingAcls.push(readDeleteAclsResponseDeleteAclsMatchingAcl(reader, version));
+  const matchingAcls: DeleteAclsResponseDeleteAclsMatchingAcl[] = new Array(matchingAclsLength);
+  for (let i = 0; i < matchingAclsLength; i++) matchingAcls[i] = readDeleteAclsResponseDeleteAclsMatchingAcl(reader, version);
   if (flexible) reader.skipTags();
   return { errorCode, errorMessage, matchingAcls };
 }
@@ -156,8 +156,8 @@ export function readDeleteAclsResponse(reader: Reader, version: number): DeleteA
   const flexible = version >= 2;
   const throttleTimeMs = reader.int32();
   const filterResultsLength = flexible ? reader.compactArrayLength(5) : reader.arrayLength(5);
-  const filterResults: DeleteAclsResponseDeleteAclsFilterResult[] = [];
-  for (let i = 0; i < filterResultsLength; i++) filterResults.push(readDeleteAclsResponseDeleteAclsFilterResult(reader, version));
+  const filterResults: DeleteAclsResponseDeleteAclsFilterResult[] = new Array(filterResultsLength);
+  for (let i = 0; i < filterResultsLength; i++) filterResults[i] = readDeleteAclsResponseDeleteAclsFilterResult(reader, version);
   if (flexible) reader.skipTags();
   return { throttleTimeMs, filterResults };
 }

@@ -16,8 +16,8 @@ export interface DeleteGroupsRequestInput {
 export function readDeleteGroupsRequest(reader: Reader, version: number): DeleteGroupsRequest {
   const flexible = version >= 2;
   const groupsNamesLength = flexible ? reader.compactArrayLength(1) : reader.arrayLength(1);
-  const groupsNames: string[] = [];
-  for (let i = 0; i < groupsNamesLength; i++) groupsNames.push(flexible ? reader.compactString() : reader.string());
+  const groupsNames: string[] = new Array(groupsNamesLength);
+  for (let i = 0; i < groupsNamesLength; i++) groupsNames[i] = flexible ? reader.compactString() : reader.string();
   if (flexible) reader.skipTags();
   return { groupsNames };
 }
@@ -71,8 +71,8 @@ export function readDeleteGroupsResponse(reader: Reader, version: number): Delet
   const flexible = version >= 2;
   const throttleTimeMs = reader.int32();
   const resultsLength = flexible ? reader.compactArrayLength(4) : reader.arrayLength(4);
-  const results: DeleteGroupsResponseDeletableGroupResult[] = [];
-  for (let i = 0; i < resultsLength; i++) results.push(readDeleteGroupsResponseDeletableGroupResult(reader, version));
+  const results: DeleteGroupsResponseDeletableGroupResult[] = new Array(resultsLength);
+  for (let i = 0; i < resultsLength; i++) results[i] = readDeleteGroupsResponseDeletableGroupResult(reader, version);
   if (flexible) reader.skipTags();
   return { throttleTimeMs, results };
 }

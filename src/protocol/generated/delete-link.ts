@@ -48,8 +48,8 @@ export function readDeleteLinkResponse(reader: Reader, _version: number): Delete
   const errorCode = reader.int16();
   const errorMessage = reader.compactNullableString();
   const deletedTopicsLength = reader.compactArrayLength(1);
-  const deletedTopics: string[] = [];
-  for (let i = 0; i < deletedTopicsLength; i++) deletedTopics.push(reader.compactString());
+  const deletedTopics: string[] = new Array(deletedTopicsLength);
+  for (let i = 0; i < deletedTopicsLength; i++) deletedTopics[i] = reader.compactString();
   reader.skipTags();
   return { throttleTimeMs, errorCode, errorMessage, deletedTopics };
 }

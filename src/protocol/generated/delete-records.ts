@@ -47,8 +47,8 @@ function readDeleteRecordsRequestDeleteRecordsTopic(reader: Reader, version: num
   const flexible = version === 2;
   const name = flexible ? reader.compactString() : reader.string();
   const partitionsLength = flexible ? reader.compactArrayLength(12) : reader.arrayLength(12);
-  const partitions: DeleteRecordsRequestDeleteRecordsPartition[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(readDeleteRecordsRequestDeleteRecordsPartition(reader, version));
+  const partitions: DeleteRecordsRequestDeleteRecordsPartition[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = readDeleteRecordsRequestDeleteRecordsPartition(reader, version);
   if (flexible) reader.skipTags();
   return { name, partitions };
 }
@@ -56,8 +56,8 @@ function readDeleteRecordsRequestDeleteRecordsTopic(reader: Reader, version: num
 export function readDeleteRecordsRequest(reader: Reader, version: number): DeleteRecordsRequest {
   const flexible = version === 2;
   const topicsLength = flexible ? reader.compactArrayLength(3) : reader.arrayLength(3);
-  const topics: DeleteRecordsRequestDeleteRecordsTopic[] = [];
-  for (let i = 0; i < topicsLength; i++) topics.push(readDeleteRecordsRequestDeleteRecordsTopic(reader, version));
+  const topics: DeleteRecordsRequestDeleteRecordsTopic[] = new Array(topicsLength);
+  for (let i = 0; i < topicsLength; i++) topics[i] = readDeleteRecordsRequestDeleteRecordsTopic(reader, version);
   const timeoutMs = reader.int32();
   if (flexible) reader.skipTags();
   return { topics, timeoutMs };
@@ -137,8 +137,8 @@ function readDeleteRecordsResponseDeleteRecordsTopicResult(reader: Reader, versi
   const flexible = version === 2;
   const name = flexible ? reader.compactString() : reader.string();
   const partitionsLength = flexible ? reader.compactArrayLength(14) : reader.arrayLength(14);
-  const partitions: DeleteRecordsResponseDeleteRecordsPartitionResult[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(readDeleteRecordsResponseDeleteRecordsPartitionResult(reader, version));
+  const partitions: DeleteRecordsResponseDeleteRecordsPartitionResult[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = readDeleteRecordsResponseDeleteRecordsPartitionResult(reader, version);
   if (flexible) reader.skipTags();
   return { name, partitions };
 }
@@ -147,8 +147,8 @@ export function readDeleteRecordsResponse(reader: Reader, version: number): Dele
   const flexible = version === 2;
   const throttleTimeMs = reader.int32();
   const topicsLength = flexible ? reader.compactArrayLength(3) : reader.arrayLength(3);
-  const topics: DeleteRecordsResponseDeleteRecordsTopicResult[] = [];
-  for (let i = 0; i < topicsLength; i++) topics.push(readDeleteRecordsResponseDeleteRecordsTopicResult(reader, version));
+  const topics: DeleteRecordsResponseDeleteRecordsTopicResult[] = new Array(topicsLength);
+  for (let i = 0; i < topicsLength; i++) topics[i] = readDeleteRecordsResponseDeleteRecordsTopicResult(reader, version);
   if (flexible) reader.skipTags();
   return { throttleTimeMs, topics };
 }

@@ -32,8 +32,8 @@ function readDeleteShareGroupOffsetsRequestTopic(reader: Reader, _version: numbe
 export function readDeleteShareGroupOffsetsRequest(reader: Reader, version: number): DeleteShareGroupOffsetsRequest {
   const groupId = reader.compactString();
   const topicsLength = reader.compactArrayLength(2);
-  const topics: DeleteShareGroupOffsetsRequestTopic[] = [];
-  for (let i = 0; i < topicsLength; i++) topics.push(readDeleteShareGroupOffsetsRequestTopic(reader, version));
+  const topics: DeleteShareGroupOffsetsRequestTopic[] = new Array(topicsLength);
+  for (let i = 0; i < topicsLength; i++) topics[i] = readDeleteShareGroupOffsetsRequestTopic(reader, version);
   reader.skipTags();
   return { groupId, topics };
 }
@@ -94,8 +94,8 @@ export function readDeleteShareGroupOffsetsResponse(reader: Reader, version: num
   const errorCode = reader.int16();
   const errorMessage = reader.compactNullableString();
   const responsesLength = reader.compactArrayLength(21);
-  const responses: DeleteShareGroupOffsetsResponseTopic[] = [];
-  for (let i = 0; i < responsesLength; i++) responses.push(readDeleteShareGroupOffsetsResponseTopic(reader, version));
+  const responses: DeleteShareGroupOffsetsResponseTopic[] = new Array(responsesLength);
+  for (let i = 0; i < responsesLength; i++) responses[i] = readDeleteShareGroupOffsetsResponseTopic(reader, version);
   reader.skipTags();
   return { throttleTimeMs, errorCode, errorMessage, responses };
 }

@@ -42,8 +42,8 @@ function readDeleteShareGroupStateRequestPartitionData(reader: Reader, _version:
 function readDeleteShareGroupStateRequestDeleteStateData(reader: Reader, version: number): DeleteShareGroupStateRequestDeleteStateData {
   const topicId = reader.uuid();
   const partitionsLength = reader.compactArrayLength(5);
-  const partitions: DeleteShareGroupStateRequestPartitionData[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(readDeleteShareGroupStateRequestPartitionData(reader, version));
+  const partitions: DeleteShareGroupStateRequestPartitionData[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = readDeleteShareGroupStateRequestPartitionData(reader, version);
   reader.skipTags();
   return { topicId, partitions };
 }
@@ -51,8 +51,8 @@ function readDeleteShareGroupStateRequestDeleteStateData(reader: Reader, version
 export function readDeleteShareGroupStateRequest(reader: Reader, version: number): DeleteShareGroupStateRequest {
   const groupId = reader.compactString();
   const topicsLength = reader.compactArrayLength(18);
-  const topics: DeleteShareGroupStateRequestDeleteStateData[] = [];
-  for (let i = 0; i < topicsLength; i++) topics.push(readDeleteShareGroupStateRequestDeleteStateData(reader, version));
+  const topics: DeleteShareGroupStateRequestDeleteStateData[] = new Array(topicsLength);
+  for (let i = 0; i < topicsLength; i++) topics[i] = readDeleteShareGroupStateRequestDeleteStateData(reader, version);
   reader.skipTags();
   return { groupId, topics };
 }
@@ -120,16 +120,16 @@ function readDeleteShareGroupStateResponsePartitionResult(reader: Reader, _versi
 function readDeleteShareGroupStateResponseDeleteStateResult(reader: Reader, version: number): DeleteShareGroupStateResponseDeleteStateResult {
   const topicId = reader.uuid();
   const partitionsLength = reader.compactArrayLength(8);
-  const partitions: DeleteShareGroupStateResponsePartitionResult[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(readDeleteShareGroupStateResponsePartitionResult(reader, version));
+  const partitions: DeleteShareGroupStateResponsePartitionResult[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = readDeleteShareGroupStateResponsePartitionResult(reader, version);
   reader.skipTags();
   return { topicId, partitions };
 }
 
 export function readDeleteShareGroupStateResponse(reader: Reader, version: number): DeleteShareGroupStateResponse {
   const resultsLength = reader.compactArrayLength(18);
-  const results: DeleteShareGroupStateResponseDeleteStateResult[] = [];
-  for (let i = 0; i < resultsLength; i++) results.push(readDeleteShareGroupStateResponseDeleteStateResult(reader, version));
+  const results: DeleteShareGroupStateResponseDeleteStateResult[] = new Array(resultsLength);
+  for (let i = 0; i < resultsLength; i++) results[i] = readDeleteShareGroupStateResponseDeleteStateResult(reader, version);
   reader.skipTags();
   return { results };
 }

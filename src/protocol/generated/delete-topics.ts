@@ -41,11 +41,11 @@ function readDeleteTopicsRequestDeleteTopicState(reader: Reader, _version: numbe
 export function readDeleteTopicsRequest(reader: Reader, version: number): DeleteTopicsRequest {
   const flexible = version >= 4;
   const topicsLength = version === 6 ? reader.compactArrayLength(18) : 0;
-  const topics: DeleteTopicsRequestDeleteTopicState[] = [];
-  for (let i = 0; i < topicsLength; i++) topics.push(readDeleteTopicsRequestDeleteTopicState(reader, version));
+  const topics: DeleteTopicsRequestDeleteTopicState[] = new Array(topicsLength);
+  for (let i = 0; i < topicsLength; i++) topics[i] = readDeleteTopicsRequestDeleteTopicState(reader, version);
   const topicNamesLength = version <= 5 ? (flexible ? reader.compactArrayLength(1) : reader.arrayLength(1)) : 0;
-  const topicNames: string[] = [];
-  for (let i = 0; i < topicNamesLength; i++) topicNames.push(flexible ? reader.compactString() : reader.string());
+  const topicNames: string[] = new Array(topicNamesLength);
+  for (let i = 0; i < topicNamesLength; i++) topicNames[i] = flexible ? reader.compactString() : reader.string();
   const timeoutMs = reader.int32();
   if (flexible) reader.skipTags();
   return { topics, topicNames, timeoutMs };
@@ -118,8 +118,8 @@ export function readDeleteTopicsResponse(reader: Reader, version: number): Delet
   const flexible = version >= 4;
   const throttleTimeMs = reader.int32();
   const responsesLength = flexible ? reader.compactArrayLength(4) : reader.arrayLength(4);
-  const responses: DeleteTopicsResponseDeletableTopicResult[] = [];
-  for (let i = 0; i < responsesLength; i++) responses.push(readDeleteTopicsResponseDeletableTopicResult(reader, version));
+  const responses: DeleteTopicsResponseDeletableTopicResult[] = new Array(responsesLength);
+  for (let i = 0; i < responsesLength; i++) responses[i] = readDeleteTopicsResponseDeletableTopicResult(reader, version);
   if (flexible) reader.skipTags();
   return { throttleTimeMs, responses };
 }

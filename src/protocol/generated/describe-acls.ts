@@ -112,8 +112,8 @@ function readDescribeAclsResponseDescribeAclsResource(reader: Reader, version: n
   const resourceName = flexible ? reader.compactString() : reader.string();
   const patternType = reader.int8();
   const aclsLength = flexible ? reader.compactArrayLength(5) : reader.arrayLength(5);
-  const acls: DescribeAclsResponseAclDescription[] = [];
-  for (let i = 0; i < aclsLength; i++) acls.push(readDescribeAclsResponseAclDescription(reader, version));
+  const acls: DescribeAclsResponseAclDescription[] = new Array(aclsLength);
+  for (let i = 0; i < aclsLength; i++) acls[i] = readDescribeAclsResponseAclDescription(reader, version);
   if (flexible) reader.skipTags();
   return { resourceType, resourceName, patternType, acls };
 }
@@ -124,8 +124,8 @@ export function readDescribeAclsResponse(reader: Reader, version: number): Descr
   const errorCode = reader.int16();
   const errorMessage = flexible ? reader.compactNullableString() : reader.nullableString();
   const resourcesLength = flexible ? reader.compactArrayLength(5) : reader.arrayLength(5);
-  const resources: DescribeAclsResponseDescribeAclsResource[] = [];
-  for (let i = 0; i < resourcesLength; i++) resources.push(readDescribeAclsResponseDescribeAclsResource(reader, version));
+  const resources: DescribeAclsResponseDescribeAclsResource[] = new Array(resourcesLength);
+  for (let i = 0; i < resourcesLength; i++) resources[i] = readDescribeAclsResponseDescribeAclsResource(reader, version);
   if (flexible) reader.skipTags();
   return { throttleTimeMs, errorCode, errorMessage, resources };
 }

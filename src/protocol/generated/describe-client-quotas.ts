@@ -39,8 +39,8 @@ function readDescribeClientQuotasRequestComponentData(reader: Reader, version: n
 export function readDescribeClientQuotasRequest(reader: Reader, version: number): DescribeClientQuotasRequest {
   const flexible = version === 1;
   const componentsLength = flexible ? reader.compactArrayLength(4) : reader.arrayLength(4);
-  const components: DescribeClientQuotasRequestComponentData[] = [];
-  for (let i = 0; i < componentsLength; i++) components.push(readDescribeClientQuotasRequestComponentData(reader, version));
+  const components: DescribeClientQuotasRequestComponentData[] = new Array(componentsLength);
+  for (let i = 0; i < componentsLength; i++) components[i] = readDescribeClientQuotasRequestComponentData(reader, version);
   const strict = reader.bool();
   if (flexible) reader.skipTags();
   return { components, strict };
@@ -130,11 +130,11 @@ function readDescribeClientQuotasResponseValueData(reader: Reader, version: numb
 function readDescribeClientQuotasResponseEntryData(reader: Reader, version: number): DescribeClientQuotasResponseEntryData {
   const flexible = version === 1;
   const entityLength = flexible ? reader.compactArrayLength(3) : reader.arrayLength(3);
-  const entity: DescribeClientQuotasResponseEntityData[] = [];
-  for (let i = 0; i < entityLength; i++) entity.push(readDescribeClientQuotasResponseEntityData(reader, version));
+  const entity: DescribeClientQuotasResponseEntityData[] = new Array(entityLength);
+  for (let i = 0; i < entityLength; i++) entity[i] = readDescribeClientQuotasResponseEntityData(reader, version);
   const valuesLength = flexible ? reader.compactArrayLength(10) : reader.arrayLength(10);
-  const values: DescribeClientQuotasResponseValueData[] = [];
-  for (let i = 0; i < valuesLength; i++) values.push(readDescribeClientQuotasResponseValueData(reader, version));
+  const values: DescribeClientQuotasResponseValueData[] = new Array(valuesLength);
+  for (let i = 0; i < valuesLength; i++) values[i] = readDescribeClientQuotasResponseValueData(reader, version);
   if (flexible) reader.skipTags();
   return { entity, values };
 }
@@ -145,8 +145,8 @@ export function readDescribeClientQuotasResponse(reader: Reader, version: number
   const errorCode = reader.int16();
   const errorMessage = flexible ? reader.compactNullableString() : reader.nullableString();
   const entriesLength = flexible ? reader.compactNullableArrayLength(3) : reader.nullableArrayLength(3);
-  const entries: DescribeClientQuotasResponseEntryData[] | null = entriesLength < 0 ? null : [];
-  for (let i = 0; i < entriesLength; i++) entries!.push(readDescribeClientQuotasResponseEntryData(reader, version));
+  const entries: DescribeClientQuotasResponseEntryData[] | null = entriesLength < 0 ? null : new Array(entriesLength);
+  for (let i = 0; i < entriesLength; i++) entries![i] = readDescribeClientQuotasResponseEntryData(reader, version);
   if (flexible) reader.skipTags();
   return { throttleTimeMs, errorCode, errorMessage, entries };
 }

@@ -98,8 +98,8 @@ export function readDescribeClusterResponse(reader: Reader, version: number): De
   const clusterId = reader.compactString();
   const controllerId = reader.int32();
   const brokersLength = reader.compactArrayLength(11);
-  const brokers: DescribeClusterResponseDescribeClusterBroker[] = [];
-  for (let i = 0; i < brokersLength; i++) brokers.push(readDescribeClusterResponseDescribeClusterBroker(reader, version));
+  const brokers: DescribeClusterResponseDescribeClusterBroker[] = new Array(brokersLength);
+  for (let i = 0; i < brokersLength; i++) brokers[i] = readDescribeClusterResponseDescribeClusterBroker(reader, version);
   const clusterAuthorizedOperations = reader.int32();
   reader.skipTags();
   return { throttleTimeMs, errorCode, errorMessage, endpointType, clusterId, controllerId, brokers, clusterAuthorizedOperations };

@@ -36,8 +36,8 @@ function readDescribeConfigsRequestDescribeConfigsResource(reader: Reader, versi
   const resourceType = reader.int8();
   const resourceName = flexible ? reader.compactString() : reader.string();
   const configurationKeysLength = flexible ? reader.compactNullableArrayLength(1) : reader.nullableArrayLength(1);
-  const configurationKeys: string[] | null = configurationKeysLength < 0 ? null : [];
-  for (let i = 0; i < configurationKeysLength; i++) configurationKeys!.push(flexible ? reader.compactString() : reader.string());
+  const configurationKeys: string[] | null = configurationKeysLength < 0 ? null : new Array(configurationKeysLength);
+  for (let i = 0; i < configurationKeysLength; i++) configurationKeys![i] = flexible ? reader.compactString() : reader.string();
   if (flexible) reader.skipTags();
   return { resourceType, resourceName, configurationKeys };
 }
@@ -45,8 +45,8 @@ function readDescribeConfigsRequestDescribeConfigsResource(reader: Reader, versi
 export function readDescribeConfigsRequest(reader: Reader, version: number): DescribeConfigsRequest {
   const flexible = version === 4;
   const resourcesLength = flexible ? reader.compactArrayLength(4) : reader.arrayLength(4);
-  const resources: DescribeConfigsRequestDescribeConfigsResource[] = [];
-  for (let i = 0; i < resourcesLength; i++) resources.push(readDescribeConfigsRequestDescribeConfigsResource(reader, version));
+  const resources: DescribeConfigsRequestDescribeConfigsResource[] = new Array(resourcesLength);
+  for (let i = 0; i < resourcesLength; i++) resources[i] = readDescribeConfigsRequestDescribeConfigsResource(reader, version);
   const includeSynonyms = reader.bool();
   const includeDocumentation = version >= 3 ? reader.bool() : false;
   if (flexible) reader.skipTags();
@@ -161,8 +161,8 @@ function readDescribeConfigsResponseDescribeConfigsResourceResult(reader: Reader
   const configSource = reader.int8();
   const isSensitive = reader.bool();
   const synonymsLength = flexible ? reader.compactArrayLength(4) : reader.arrayLength(4);
-  const synonyms: DescribeConfigsResponseDescribeConfigsSynonym[] = [];
-  for (let i = 0; i < synonymsLength; i++) synonyms.push(readDescribeConfigsResponseDescribeConfigsSynonym(reader, version));
+  const synonyms: DescribeConfigsResponseDescribeConfigsSynonym[] = new Array(synonymsLength);
+  for (let i = 0; i < synonymsLength; i++) synonyms[i] = readDescribeConfigsResponseDescribeConfigsSynonym(reader, version);
   const configType = version >= 3 ? reader.int8() : 0;
   const documentation = version >= 3 ? (flexible ? reader.compactNullableString() : reader.nullableString()) : '';
   if (flexible) reader.skipTags();
@@ -176,8 +176,8 @@ function readDescribeConfigsResponseDescribeConfigsResult(reader: Reader, versio
   const resourceType = reader.int8();
   const resourceName = flexible ? reader.compactString() : reader.string();
   const configsLength = flexible ? reader.compactArrayLength(9) : reader.arrayLength(9);
-  const configs: DescribeConfigsResponseDescribeConfigsResourceResult[] = [];
-  for (let i = 0; i < configsLength; i++) configs.push(readDescribeConfigsResponseDescribeConfigsResourceResult(reader, version));
+  const configs: DescribeConfigsResponseDescribeConfigsResourceResult[] = new Array(configsLength);
+  for (let i = 0; i < configsLength; i++) configs[i] = readDescribeConfigsResponseDescribeConfigsResourceResult(reader, version);
   if (flexible) reader.skipTags();
   return { errorCode, errorMessage, resourceType, resourceName, configs };
 }
@@ -186,8 +186,8 @@ export function readDescribeConfigsResponse(reader: Reader, version: number): De
   const flexible = version === 4;
   const throttleTimeMs = reader.int32();
   const resultsLength = flexible ? reader.compactArrayLength(7) : reader.arrayLength(7);
-  const results: DescribeConfigsResponseDescribeConfigsResult[] = [];
-  for (let i = 0; i < resultsLength; i++) results.push(readDescribeConfigsResponseDescribeConfigsResult(reader, version));
+  const results: DescribeConfigsResponseDescribeConfigsResult[] = new Array(resultsLength);
+  for (let i = 0; i < resultsLength; i++) results[i] = readDescribeConfigsResponseDescribeConfigsResult(reader, version);
   if (flexible) reader.skipTags();
   return { throttleTimeMs, results };
 }

@@ -34,8 +34,8 @@ function readDescribeDelegationTokenRequestDescribeDelegationTokenOwner(reader: 
 export function readDescribeDelegationTokenRequest(reader: Reader, version: number): DescribeDelegationTokenRequest {
   const flexible = version >= 2;
   const ownersLength = flexible ? reader.compactNullableArrayLength(3) : reader.nullableArrayLength(3);
-  const owners: DescribeDelegationTokenRequestDescribeDelegationTokenOwner[] | null = ownersLength < 0 ? null : [];
-  for (let i = 0; i < ownersLength; i++) owners!.push(readDescribeDelegationTokenRequestDescribeDelegationTokenOwner(reader, version));
+  const owners: DescribeDelegationTokenRequestDescribeDelegationTokenOwner[] | null = ownersLength < 0 ? null : new Array(ownersLength);
+  for (let i = 0; i < ownersLength; i++) owners![i] = readDescribeDelegationTokenRequestDescribeDelegationTokenOwner(reader, version);
   if (flexible) reader.skipTags();
   return { owners };
 }
@@ -129,8 +129,8 @@ function readDescribeDelegationTokenResponseDescribedDelegationToken(reader: Rea
   const tokenId = flexible ? reader.compactString() : reader.string();
   const hmac = flexible ? reader.compactBytes() : reader.bytes();
   const renewersLength = flexible ? reader.compactArrayLength(3) : reader.arrayLength(3);
-  const renewers: DescribeDelegationTokenResponseDescribedDelegationTokenRenewer[] = [];
-  for (let i = 0; i < renewersLength; i++) renewers.push(readDescribeDelegationTokenResponseDescribedDelegationTokenRenewer(reader, version));
+  const renewers: DescribeDelegationTokenResponseDescribedDelegationTokenRenewer[] = new Array(renewersLength);
+  for (let i = 0; i < renewersLength; i++) renewers[i] = readDescribeDelegationTokenResponseDescribedDelegationTokenRenewer(reader, version);
   if (flexible) reader.skipTags();
   return { principalType, principalName, tokenRequesterPrincipalType, tokenRequesterPrincipalName, issueTimestamp, expiryTimestamp, maxTimestamp, tokenId, hmac, renewers };
 }
@@ -139,8 +139,8 @@ export function readDescribeDelegationTokenResponse(reader: Reader, version: num
   const flexible = version >= 2;
   const errorCode = reader.int16();
   const tokensLength = flexible ? reader.compactArrayLength(30) : reader.arrayLength(30);
-  const tokens: DescribeDelegationTokenResponseDescribedDelegationToken[] = [];
-  for (let i = 0; i < tokensLength; i++) tokens.push(readDescribeDelegationTokenResponseDescribedDelegationToken(reader, version));
+  const tokens: DescribeDelegationTokenResponseDescribedDelegationToken[] = new Array(tokensLength);
+  for (let i = 0; i < tokensLength; i++) tokens[i] = readDescribeDelegationTokenResponseDescribedDelegationToken(reader, version);
   const throttleTimeMs = reader.int32();
   if (flexible) reader.skipTags();
   return { errorCode, tokens, throttleTimeMs };

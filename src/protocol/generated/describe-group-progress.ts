@@ -148,8 +148,8 @@ function readDescribeGroupProgressResponseLagSample(reader: Reader, version: num
   const committed = reader.int64();
   const endField = reader.int64();
   const standingLength = reader.compactArrayLength(21);
-  const standing: DescribeGroupProgressResponseStandingPartition[] = [];
-  for (let i = 0; i < standingLength; i++) standing.push(readDescribeGroupProgressResponseStandingPartition(reader, version));
+  const standing: DescribeGroupProgressResponseStandingPartition[] = new Array(standingLength);
+  for (let i = 0; i < standingLength; i++) standing[i] = readDescribeGroupProgressResponseStandingPartition(reader, version);
   reader.skipTags();
   return { timeMs, topic, lag, committed, end: endField, standing };
 }
@@ -167,8 +167,8 @@ function readDescribeGroupProgressResponsePartitionDeliveries(reader: Reader, ve
   const partition = reader.int32();
   const delayed = reader.int32();
   const worstLength = reader.compactArrayLength(19);
-  const worst: DescribeGroupProgressResponseDeliveredRange[] = [];
-  for (let i = 0; i < worstLength; i++) worst.push(readDescribeGroupProgressResponseDeliveredRange(reader, version));
+  const worst: DescribeGroupProgressResponseDeliveredRange[] = new Array(worstLength);
+  for (let i = 0; i < worstLength; i++) worst[i] = readDescribeGroupProgressResponseDeliveredRange(reader, version);
   reader.skipTags();
   return { topic, partition, delayed, worst };
 }
@@ -185,14 +185,14 @@ export function readDescribeGroupProgressResponse(reader: Reader, version: numbe
   const errorCode = reader.int16();
   const timeMs = reader.int64();
   const commitTimesLength = reader.compactArrayLength(14);
-  const commitTimes: DescribeGroupProgressResponseCommitTime[] = [];
-  for (let i = 0; i < commitTimesLength; i++) commitTimes.push(readDescribeGroupProgressResponseCommitTime(reader, version));
+  const commitTimes: DescribeGroupProgressResponseCommitTime[] = new Array(commitTimesLength);
+  for (let i = 0; i < commitTimesLength; i++) commitTimes[i] = readDescribeGroupProgressResponseCommitTime(reader, version);
   const lagSamplesLength = reader.compactArrayLength(35);
-  const lagSamples: DescribeGroupProgressResponseLagSample[] = [];
-  for (let i = 0; i < lagSamplesLength; i++) lagSamples.push(readDescribeGroupProgressResponseLagSample(reader, version));
+  const lagSamples: DescribeGroupProgressResponseLagSample[] = new Array(lagSamplesLength);
+  for (let i = 0; i < lagSamplesLength; i++) lagSamples[i] = readDescribeGroupProgressResponseLagSample(reader, version);
   const deliveriesLength = reader.compactArrayLength(11);
-  const deliveries: DescribeGroupProgressResponsePartitionDeliveries[] = [];
-  for (let i = 0; i < deliveriesLength; i++) deliveries.push(readDescribeGroupProgressResponsePartitionDeliveries(reader, version));
+  const deliveries: DescribeGroupProgressResponsePartitionDeliveries[] = new Array(deliveriesLength);
+  for (let i = 0; i < deliveriesLength; i++) deliveries[i] = readDescribeGroupProgressResponsePartitionDeliveries(reader, version);
   let joins: DescribeGroupProgressResponseMemberJoin[] = [];
   let emptySinceMs: number = -1;
   for (let tags = reader.tagCount(); tags > 0; tags--) {
@@ -201,8 +201,8 @@ export function readDescribeGroupProgressResponse(reader: Reader, version: numbe
     switch (tag) {
       case 0: {
         const joinsLength = reader.compactArrayLength(10);
-        joins = [];
-        for (let i = 0; i < joinsLength; i++) joins.push(readDescribeGroupProgressResponseMemberJoin(reader, version));
+        joins = new Array(joinsLength);
+        for (let i = 0; i < joinsLength; i++) joins[i] = readDescribeGroupProgressResponseMemberJoin(reader, version);
         break;
       }
       case 1: {

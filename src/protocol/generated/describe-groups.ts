@@ -20,8 +20,8 @@ export interface DescribeGroupsRequestInput {
 export function readDescribeGroupsRequest(reader: Reader, version: number): DescribeGroupsRequest {
   const flexible = version >= 5;
   const groupsLength = flexible ? reader.compactArrayLength(1) : reader.arrayLength(1);
-  const groups: string[] = [];
-  for (let i = 0; i < groupsLength; i++) groups.push(flexible ? reader.compactString() : reader.string());
+  const groups: string[] = new Array(groupsLength);
+  for (let i = 0; i < groupsLength; i++) groups[i] = flexible ? reader.compactString() : reader.string();
   const includeAuthorizedOperations = version >= 3 ? reader.bool() : false;
   if (flexible) reader.skipTags();
   return { groups, includeAuthorizedOperations };
@@ -118,8 +118,8 @@ function readDescribeGroupsResponseDescribedGroup(reader: Reader, version: numbe
   const protocolType = flexible ? reader.compactString() : reader.string();
   const protocolData = flexible ? reader.compactString() : reader.string();
   const membersLength = flexible ? reader.compactArrayLength(7) : reader.arrayLength(7);
-  const members: DescribeGroupsResponseDescribedGroupMember[] = [];
-  for (let i = 0; i < membersLength; i++) members.push(readDescribeGroupsResponseDescribedGroupMember(reader, version));
+  const members: DescribeGroupsResponseDescribedGroupMember[] = new Array(membersLength);
+  for (let i = 0; i < membersLength; i++) members[i] = readDescribeGroupsResponseDescribedGroupMember(reader, version);
   const authorizedOperations = version >= 3 ? reader.int32() : -2147483648;
   if (flexible) reader.skipTags();
   return { errorCode, errorMessage, groupId, groupState, protocolType, protocolData, members, authorizedOperations };
@@ -129,8 +129,8 @@ export function readDescribeGroupsResponse(reader: Reader, version: number): Des
   const flexible = version >= 5;
   const throttleTimeMs = version >= 1 ? reader.int32() : 0;
   const groupsLength = flexible ? reader.compactArrayLength(12) : reader.arrayLength(12);
-  const groups: DescribeGroupsResponseDescribedGroup[] = [];
-  for (let i = 0; i < groupsLength; i++) groups.push(readDescribeGroupsResponseDescribedGroup(reader, version));
+  const groups: DescribeGroupsResponseDescribedGroup[] = new Array(groupsLength);
+  for (let i = 0; i < groupsLength; i++) groups[i] = readDescribeGroupsResponseDescribedGroup(reader, version);
   if (flexible) reader.skipTags();
   return { throttleTimeMs, groups };
 }

@@ -18,8 +18,8 @@ export interface DescribeLinksRequestInput {
 
 export function readDescribeLinksRequest(reader: Reader, _version: number): DescribeLinksRequest {
   const namesLength = reader.compactNullableArrayLength(1);
-  const names: string[] | null = namesLength < 0 ? null : [];
-  for (let i = 0; i < namesLength; i++) names!.push(reader.compactString());
+  const names: string[] | null = namesLength < 0 ? null : new Array(namesLength);
+  for (let i = 0; i < namesLength; i++) names![i] = reader.compactString();
   const includePartitions = reader.bool();
   reader.skipTags();
   return { names, includePartitions };
@@ -250,8 +250,8 @@ function readDescribeLinksResponsePartition(reader: Reader, _version: number): D
   const stopOffset = reader.int64();
   const message = reader.compactNullableString();
   const splitOffsetsLength = reader.compactArrayLength(8);
-  const splitOffsets: number[] = [];
-  for (let i = 0; i < splitOffsetsLength; i++) splitOffsets.push(reader.int64());
+  const splitOffsets: number[] = new Array(splitOffsetsLength);
+  for (let i = 0; i < splitOffsetsLength; i++) splitOffsets[i] = reader.int64();
   reader.skipTags();
   return { partition, state, leaderId, startOffset, endOffset, sourceEndOffset, lagRecords, lagMs, reason, stopOffset, message, splitOffsets };
 }
@@ -263,8 +263,8 @@ function readDescribeLinksResponseTopic(reader: Reader, version: number): Descri
   const promotedMs = reader.int64();
   const isFailover = reader.bool();
   const partitionsLength = reader.compactArrayLength(61);
-  const partitions: DescribeLinksResponsePartition[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(readDescribeLinksResponsePartition(reader, version));
+  const partitions: DescribeLinksResponsePartition[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = readDescribeLinksResponsePartition(reader, version);
   let topicId: string = ZERO_UUID;
   for (let tags = reader.tagCount(); tags > 0; tags--) {
     const tag = reader.uvarint();
@@ -286,8 +286,8 @@ function readDescribeLinksResponseMove(reader: Reader, _version: number): Descri
   const group = reader.compactString();
   const topic = reader.compactString();
   const sourceOffsetsLength = reader.compactArrayLength(8);
-  const sourceOffsets: number[] = [];
-  for (let i = 0; i < sourceOffsetsLength; i++) sourceOffsets.push(reader.int64());
+  const sourceOffsets: number[] = new Array(sourceOffsetsLength);
+  for (let i = 0; i < sourceOffsetsLength; i++) sourceOffsets[i] = reader.int64();
   reader.skipTags();
   return { group, topic, sourceOffsets };
 }
@@ -312,11 +312,11 @@ function readDescribeLinksResponseReturnedPartition(reader: Reader, _version: nu
 function readDescribeLinksResponseReturn(reader: Reader, version: number): DescribeLinksResponseReturn {
   const topic = reader.compactString();
   const offsetsLength = reader.compactArrayLength(14);
-  const offsets: DescribeLinksResponseReturnedOffset[] = [];
-  for (let i = 0; i < offsetsLength; i++) offsets.push(readDescribeLinksResponseReturnedOffset(reader, version));
+  const offsets: DescribeLinksResponseReturnedOffset[] = new Array(offsetsLength);
+  for (let i = 0; i < offsetsLength; i++) offsets[i] = readDescribeLinksResponseReturnedOffset(reader, version);
   const partitionsLength = reader.compactArrayLength(29);
-  const partitions: DescribeLinksResponseReturnedPartition[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(readDescribeLinksResponseReturnedPartition(reader, version));
+  const partitions: DescribeLinksResponseReturnedPartition[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = readDescribeLinksResponseReturnedPartition(reader, version);
   reader.skipTags();
   return { topic, offsets, partitions };
 }
@@ -334,26 +334,26 @@ function readDescribeLinksResponseLink(reader: Reader, version: number): Describ
   const name = reader.compactString();
   const state = reader.compactString();
   const bootstrapServersLength = reader.compactArrayLength(1);
-  const bootstrapServers: string[] = [];
-  for (let i = 0; i < bootstrapServersLength; i++) bootstrapServers.push(reader.compactString());
+  const bootstrapServers: string[] = new Array(bootstrapServersLength);
+  for (let i = 0; i < bootstrapServersLength; i++) bootstrapServers[i] = reader.compactString();
   const topicPatternsLength = reader.compactArrayLength(1);
-  const topicPatterns: string[] = [];
-  for (let i = 0; i < topicPatternsLength; i++) topicPatterns.push(reader.compactString());
+  const topicPatterns: string[] = new Array(topicPatternsLength);
+  for (let i = 0; i < topicPatternsLength; i++) topicPatterns[i] = reader.compactString();
   const credentials = reader.compactString();
   const bytesPerSecond = reader.int64();
   const acceptsGaps = reader.bool();
   const optionsLength = reader.compactArrayLength(3);
-  const options: DescribeLinksResponseOption[] = [];
-  for (let i = 0; i < optionsLength; i++) options.push(readDescribeLinksResponseOption(reader, version));
+  const options: DescribeLinksResponseOption[] = new Array(optionsLength);
+  for (let i = 0; i < optionsLength; i++) options[i] = readDescribeLinksResponseOption(reader, version);
   const sourceClusterId = reader.compactString();
   const createdMs = reader.int64();
   const waitingFor = reader.compactNullableString();
   const problemsLength = reader.compactArrayLength(4);
-  const problems: DescribeLinksResponseProblem[] = [];
-  for (let i = 0; i < problemsLength; i++) problems.push(readDescribeLinksResponseProblem(reader, version));
+  const problems: DescribeLinksResponseProblem[] = new Array(problemsLength);
+  for (let i = 0; i < problemsLength; i++) problems[i] = readDescribeLinksResponseProblem(reader, version);
   const topicsLength = reader.compactArrayLength(29);
-  const topics: DescribeLinksResponseTopic[] = [];
-  for (let i = 0; i < topicsLength; i++) topics.push(readDescribeLinksResponseTopic(reader, version));
+  const topics: DescribeLinksResponseTopic[] = new Array(topicsLength);
+  for (let i = 0; i < topicsLength; i++) topics[i] = readDescribeLinksResponseTopic(reader, version);
   let moves: DescribeLinksResponseMove[] = [];
   let returns: DescribeLinksResponseReturn[] = [];
   let starts: DescribeLinksResponseChosenStart[] = [];
@@ -363,20 +363,20 @@ function readDescribeLinksResponseLink(reader: Reader, version: number): Describ
     switch (tag) {
       case 0: {
         const movesLength = reader.compactArrayLength(4);
-        moves = [];
-        for (let i = 0; i < movesLength; i++) moves.push(readDescribeLinksResponseMove(reader, version));
+        moves = new Array(movesLength);
+        for (let i = 0; i < movesLength; i++) moves[i] = readDescribeLinksResponseMove(reader, version);
         break;
       }
       case 1: {
         const returnsLength = reader.compactArrayLength(4);
-        returns = [];
-        for (let i = 0; i < returnsLength; i++) returns.push(readDescribeLinksResponseReturn(reader, version));
+        returns = new Array(returnsLength);
+        for (let i = 0; i < returnsLength; i++) returns[i] = readDescribeLinksResponseReturn(reader, version);
         break;
       }
       case 2: {
         const startsLength = reader.compactArrayLength(15);
-        starts = [];
-        for (let i = 0; i < startsLength; i++) starts.push(readDescribeLinksResponseChosenStart(reader, version));
+        starts = new Array(startsLength);
+        for (let i = 0; i < startsLength; i++) starts[i] = readDescribeLinksResponseChosenStart(reader, version);
         break;
       }
       default:
@@ -392,8 +392,8 @@ export function readDescribeLinksResponse(reader: Reader, version: number): Desc
   const errorCode = reader.int16();
   const errorMessage = reader.compactNullableString();
   const linksLength = reader.compactArrayLength(28);
-  const links: DescribeLinksResponseLink[] = [];
-  for (let i = 0; i < linksLength; i++) links.push(readDescribeLinksResponseLink(reader, version));
+  const links: DescribeLinksResponseLink[] = new Array(linksLength);
+  for (let i = 0; i < linksLength; i++) links[i] = readDescribeLinksResponseLink(reader, version);
   reader.skipTags();
   return { throttleTimeMs, errorCode, errorMessage, links };
 }

@@ -27,8 +27,8 @@ function readDescribeLogDirsRequestDescribableLogDirTopic(reader: Reader, versio
   const flexible = version >= 2;
   const topic = flexible ? reader.compactString() : reader.string();
   const partitionsLength = flexible ? reader.compactArrayLength(4) : reader.arrayLength(4);
-  const partitions: number[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(reader.int32());
+  const partitions: number[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = reader.int32();
   if (flexible) reader.skipTags();
   return { topic, partitions };
 }
@@ -36,8 +36,8 @@ function readDescribeLogDirsRequestDescribableLogDirTopic(reader: Reader, versio
 export function readDescribeLogDirsRequest(reader: Reader, version: number): DescribeLogDirsRequest {
   const flexible = version >= 2;
   const topicsLength = flexible ? reader.compactNullableArrayLength(3) : reader.nullableArrayLength(3);
-  const topics: DescribeLogDirsRequestDescribableLogDirTopic[] | null = topicsLength < 0 ? null : [];
-  for (let i = 0; i < topicsLength; i++) topics!.push(readDescribeLogDirsRequestDescribableLogDirTopic(reader, version));
+  const topics: DescribeLogDirsRequestDescribableLogDirTopic[] | null = topicsLength < 0 ? null : new Array(topicsLength);
+  for (let i = 0; i < topicsLength; i++) topics![i] = readDescribeLogDirsRequestDescribableLogDirTopic(reader, version);
   if (flexible) reader.skipTags();
   return { topics };
 }
@@ -169,8 +169,8 @@ function readDescribeLogDirsResponseDescribeLogDirsTopic(reader: Reader, version
   const flexible = version >= 2;
   const name = flexible ? reader.compactString() : reader.string();
   const partitionsLength = flexible ? reader.compactArrayLength(21) : reader.arrayLength(21);
-  const partitions: DescribeLogDirsResponseDescribeLogDirsPartition[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(readDescribeLogDirsResponseDescribeLogDirsPartition(reader, version));
+  const partitions: DescribeLogDirsResponseDescribeLogDirsPartition[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = readDescribeLogDirsResponseDescribeLogDirsPartition(reader, version);
   if (flexible) reader.skipTags();
   return { name, partitions };
 }
@@ -180,8 +180,8 @@ function readDescribeLogDirsResponseDescribeLogDirsResult(reader: Reader, versio
   const errorCode = reader.int16();
   const logDir = flexible ? reader.compactString() : reader.string();
   const topicsLength = flexible ? reader.compactArrayLength(3) : reader.arrayLength(3);
-  const topics: DescribeLogDirsResponseDescribeLogDirsTopic[] = [];
-  for (let i = 0; i < topicsLength; i++) topics.push(readDescribeLogDirsResponseDescribeLogDirsTopic(reader, version));
+  const topics: DescribeLogDirsResponseDescribeLogDirsTopic[] = new Array(topicsLength);
+  for (let i = 0; i < topicsLength; i++) topics[i] = readDescribeLogDirsResponseDescribeLogDirsTopic(reader, version);
   const totalBytes = version >= 4 ? reader.int64() : -1;
   const usableBytes = version >= 4 ? reader.int64() : -1;
   const isCordoned = version === 5 ? reader.bool() : false;
@@ -194,8 +194,8 @@ export function readDescribeLogDirsResponse(reader: Reader, version: number): De
   const throttleTimeMs = reader.int32();
   const errorCode = version >= 3 ? reader.int16() : 0;
   const resultsLength = flexible ? reader.compactArrayLength(5) : reader.arrayLength(5);
-  const results: DescribeLogDirsResponseDescribeLogDirsResult[] = [];
-  for (let i = 0; i < resultsLength; i++) results.push(readDescribeLogDirsResponseDescribeLogDirsResult(reader, version));
+  const results: DescribeLogDirsResponseDescribeLogDirsResult[] = new Array(resultsLength);
+  for (let i = 0; i < resultsLength; i++) results[i] = readDescribeLogDirsResponseDescribeLogDirsResult(reader, version);
   if (flexible) reader.skipTags();
   return { throttleTimeMs, errorCode, results };
 }

@@ -26,16 +26,16 @@ export interface DescribeProducersRequestInput {
 function readDescribeProducersRequestTopicRequest(reader: Reader, _version: number): DescribeProducersRequestTopicRequest {
   const name = reader.compactString();
   const partitionIndexesLength = reader.compactArrayLength(4);
-  const partitionIndexes: number[] = [];
-  for (let i = 0; i < partitionIndexesLength; i++) partitionIndexes.push(reader.int32());
+  const partitionIndexes: number[] = new Array(partitionIndexesLength);
+  for (let i = 0; i < partitionIndexesLength; i++) partitionIndexes[i] = reader.int32();
   reader.skipTags();
   return { name, partitionIndexes };
 }
 
 export function readDescribeProducersRequest(reader: Reader, version: number): DescribeProducersRequest {
   const topicsLength = reader.compactArrayLength(3);
-  const topics: DescribeProducersRequestTopicRequest[] = [];
-  for (let i = 0; i < topicsLength; i++) topics.push(readDescribeProducersRequestTopicRequest(reader, version));
+  const topics: DescribeProducersRequestTopicRequest[] = new Array(topicsLength);
+  for (let i = 0; i < topicsLength; i++) topics[i] = readDescribeProducersRequestTopicRequest(reader, version);
   reader.skipTags();
   return { topics };
 }
@@ -124,8 +124,8 @@ function readDescribeProducersResponsePartitionResponse(reader: Reader, version:
   const errorCode = reader.int16();
   const errorMessage = reader.compactNullableString();
   const activeProducersLength = reader.compactArrayLength(37);
-  const activeProducers: DescribeProducersResponseProducerState[] = [];
-  for (let i = 0; i < activeProducersLength; i++) activeProducers.push(readDescribeProducersResponseProducerState(reader, version));
+  const activeProducers: DescribeProducersResponseProducerState[] = new Array(activeProducersLength);
+  for (let i = 0; i < activeProducersLength; i++) activeProducers[i] = readDescribeProducersResponseProducerState(reader, version);
   reader.skipTags();
   return { partitionIndex, errorCode, errorMessage, activeProducers };
 }
@@ -133,8 +133,8 @@ function readDescribeProducersResponsePartitionResponse(reader: Reader, version:
 function readDescribeProducersResponseTopicResponse(reader: Reader, version: number): DescribeProducersResponseTopicResponse {
   const name = reader.compactString();
   const partitionsLength = reader.compactArrayLength(9);
-  const partitions: DescribeProducersResponsePartitionResponse[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(readDescribeProducersResponsePartitionResponse(reader, version));
+  const partitions: DescribeProducersResponsePartitionResponse[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = readDescribeProducersResponsePartitionResponse(reader, version);
   reader.skipTags();
   return { name, partitions };
 }
@@ -142,8 +142,8 @@ function readDescribeProducersResponseTopicResponse(reader: Reader, version: num
 export function readDescribeProducersResponse(reader: Reader, version: number): DescribeProducersResponse {
   const throttleTimeMs = reader.int32();
   const topicsLength = reader.compactArrayLength(3);
-  const topics: DescribeProducersResponseTopicResponse[] = [];
-  for (let i = 0; i < topicsLength; i++) topics.push(readDescribeProducersResponseTopicResponse(reader, version));
+  const topics: DescribeProducersResponseTopicResponse[] = new Array(topicsLength);
+  for (let i = 0; i < topicsLength; i++) topics[i] = readDescribeProducersResponseTopicResponse(reader, version);
   reader.skipTags();
   return { throttleTimeMs, topics };
 }

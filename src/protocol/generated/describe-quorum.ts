@@ -41,16 +41,16 @@ function readDescribeQuorumRequestPartitionData(reader: Reader, _version: number
 function readDescribeQuorumRequestTopicData(reader: Reader, version: number): DescribeQuorumRequestTopicData {
   const topicName = reader.compactString();
   const partitionsLength = reader.compactArrayLength(5);
-  const partitions: DescribeQuorumRequestPartitionData[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(readDescribeQuorumRequestPartitionData(reader, version));
+  const partitions: DescribeQuorumRequestPartitionData[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = readDescribeQuorumRequestPartitionData(reader, version);
   reader.skipTags();
   return { topicName, partitions };
 }
 
 export function readDescribeQuorumRequest(reader: Reader, version: number): DescribeQuorumRequest {
   const topicsLength = reader.compactArrayLength(3);
-  const topics: DescribeQuorumRequestTopicData[] = [];
-  for (let i = 0; i < topicsLength; i++) topics.push(readDescribeQuorumRequestTopicData(reader, version));
+  const topics: DescribeQuorumRequestTopicData[] = new Array(topicsLength);
+  for (let i = 0; i < topicsLength; i++) topics[i] = readDescribeQuorumRequestTopicData(reader, version);
   reader.skipTags();
   return { topics };
 }
@@ -184,11 +184,11 @@ function readDescribeQuorumResponsePartitionData(reader: Reader, version: number
   const leaderEpoch = reader.int32();
   const highWatermark = reader.int64();
   const currentVotersLength = reader.compactArrayLength(13);
-  const currentVoters: DescribeQuorumResponseReplicaState[] = [];
-  for (let i = 0; i < currentVotersLength; i++) currentVoters.push(readDescribeQuorumResponseReplicaState(reader, version));
+  const currentVoters: DescribeQuorumResponseReplicaState[] = new Array(currentVotersLength);
+  for (let i = 0; i < currentVotersLength; i++) currentVoters[i] = readDescribeQuorumResponseReplicaState(reader, version);
   const observersLength = reader.compactArrayLength(13);
-  const observers: DescribeQuorumResponseReplicaState[] = [];
-  for (let i = 0; i < observersLength; i++) observers.push(readDescribeQuorumResponseReplicaState(reader, version));
+  const observers: DescribeQuorumResponseReplicaState[] = new Array(observersLength);
+  for (let i = 0; i < observersLength; i++) observers[i] = readDescribeQuorumResponseReplicaState(reader, version);
   reader.skipTags();
   return { partitionIndex, errorCode, errorMessage, leaderId, leaderEpoch, highWatermark, currentVoters, observers };
 }
@@ -196,8 +196,8 @@ function readDescribeQuorumResponsePartitionData(reader: Reader, version: number
 function readDescribeQuorumResponseTopicData(reader: Reader, version: number): DescribeQuorumResponseTopicData {
   const topicName = reader.compactString();
   const partitionsLength = reader.compactArrayLength(25);
-  const partitions: DescribeQuorumResponsePartitionData[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(readDescribeQuorumResponsePartitionData(reader, version));
+  const partitions: DescribeQuorumResponsePartitionData[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = readDescribeQuorumResponsePartitionData(reader, version);
   reader.skipTags();
   return { topicName, partitions };
 }
@@ -213,8 +213,8 @@ function readDescribeQuorumResponseListener(reader: Reader, _version: number): D
 function readDescribeQuorumResponseNode(reader: Reader, version: number): DescribeQuorumResponseNode {
   const nodeId = reader.int32();
   const listenersLength = reader.compactArrayLength(5);
-  const listeners: DescribeQuorumResponseListener[] = [];
-  for (let i = 0; i < listenersLength; i++) listeners.push(readDescribeQuorumResponseListener(reader, version));
+  const listeners: DescribeQuorumResponseListener[] = new Array(listenersLength);
+  for (let i = 0; i < listenersLength; i++) listeners[i] = readDescribeQuorumResponseListener(reader, version);
   reader.skipTags();
   return { nodeId, listeners };
 }
@@ -223,11 +223,11 @@ export function readDescribeQuorumResponse(reader: Reader, version: number): Des
   const errorCode = reader.int16();
   const errorMessage = version === 2 ? reader.compactNullableString() : '';
   const topicsLength = reader.compactArrayLength(3);
-  const topics: DescribeQuorumResponseTopicData[] = [];
-  for (let i = 0; i < topicsLength; i++) topics.push(readDescribeQuorumResponseTopicData(reader, version));
+  const topics: DescribeQuorumResponseTopicData[] = new Array(topicsLength);
+  for (let i = 0; i < topicsLength; i++) topics[i] = readDescribeQuorumResponseTopicData(reader, version);
   const nodesLength = version === 2 ? reader.compactArrayLength(6) : 0;
-  const nodes: DescribeQuorumResponseNode[] = [];
-  for (let i = 0; i < nodesLength; i++) nodes.push(readDescribeQuorumResponseNode(reader, version));
+  const nodes: DescribeQuorumResponseNode[] = new Array(nodesLength);
+  for (let i = 0; i < nodesLength; i++) nodes[i] = readDescribeQuorumResponseNode(reader, version);
   reader.skipTags();
   return { errorCode, errorMessage, topics, nodes };
 }

@@ -36,8 +36,8 @@ export interface DescribeShareGroupOffsetsRequestInput {
 function readDescribeShareGroupOffsetsRequestTopic(reader: Reader, _version: number): DescribeShareGroupOffsetsRequestTopic {
   const topicName = reader.compactString();
   const partitionsLength = reader.compactArrayLength(4);
-  const partitions: number[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(reader.int32());
+  const partitions: number[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = reader.int32();
   reader.skipTags();
   return { topicName, partitions };
 }
@@ -45,16 +45,16 @@ function readDescribeShareGroupOffsetsRequestTopic(reader: Reader, _version: num
 function readDescribeShareGroupOffsetsRequestGroup(reader: Reader, version: number): DescribeShareGroupOffsetsRequestGroup {
   const groupId = reader.compactString();
   const topicsLength = reader.compactNullableArrayLength(3);
-  const topics: DescribeShareGroupOffsetsRequestTopic[] | null = topicsLength < 0 ? null : [];
-  for (let i = 0; i < topicsLength; i++) topics!.push(readDescribeShareGroupOffsetsRequestTopic(reader, version));
+  const topics: DescribeShareGroupOffsetsRequestTopic[] | null = topicsLength < 0 ? null : new Array(topicsLength);
+  for (let i = 0; i < topicsLength; i++) topics![i] = readDescribeShareGroupOffsetsRequestTopic(reader, version);
   reader.skipTags();
   return { groupId, topics };
 }
 
 export function readDescribeShareGroupOffsetsRequest(reader: Reader, version: number): DescribeShareGroupOffsetsRequest {
   const groupsLength = reader.compactArrayLength(3);
-  const groups: DescribeShareGroupOffsetsRequestGroup[] = [];
-  for (let i = 0; i < groupsLength; i++) groups.push(readDescribeShareGroupOffsetsRequestGroup(reader, version));
+  const groups: DescribeShareGroupOffsetsRequestGroup[] = new Array(groupsLength);
+  for (let i = 0; i < groupsLength; i++) groups[i] = readDescribeShareGroupOffsetsRequestGroup(reader, version);
   reader.skipTags();
   return { groups };
 }
@@ -153,8 +153,8 @@ function readDescribeShareGroupOffsetsResponseTopic(reader: Reader, version: num
   const topicName = reader.compactString();
   const topicId = reader.uuid();
   const partitionsLength = reader.compactArrayLength(20);
-  const partitions: DescribeShareGroupOffsetsResponsePartition[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(readDescribeShareGroupOffsetsResponsePartition(reader, version));
+  const partitions: DescribeShareGroupOffsetsResponsePartition[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = readDescribeShareGroupOffsetsResponsePartition(reader, version);
   reader.skipTags();
   return { topicName, topicId, partitions };
 }
@@ -162,8 +162,8 @@ function readDescribeShareGroupOffsetsResponseTopic(reader: Reader, version: num
 function readDescribeShareGroupOffsetsResponseGroup(reader: Reader, version: number): DescribeShareGroupOffsetsResponseGroup {
   const groupId = reader.compactString();
   const topicsLength = reader.compactArrayLength(19);
-  const topics: DescribeShareGroupOffsetsResponseTopic[] = [];
-  for (let i = 0; i < topicsLength; i++) topics.push(readDescribeShareGroupOffsetsResponseTopic(reader, version));
+  const topics: DescribeShareGroupOffsetsResponseTopic[] = new Array(topicsLength);
+  for (let i = 0; i < topicsLength; i++) topics[i] = readDescribeShareGroupOffsetsResponseTopic(reader, version);
   const errorCode = reader.int16();
   const errorMessage = reader.compactNullableString();
   reader.skipTags();
@@ -173,8 +173,8 @@ function readDescribeShareGroupOffsetsResponseGroup(reader: Reader, version: num
 export function readDescribeShareGroupOffsetsResponse(reader: Reader, version: number): DescribeShareGroupOffsetsResponse {
   const throttleTimeMs = reader.int32();
   const groupsLength = reader.compactArrayLength(6);
-  const groups: DescribeShareGroupOffsetsResponseGroup[] = [];
-  for (let i = 0; i < groupsLength; i++) groups.push(readDescribeShareGroupOffsetsResponseGroup(reader, version));
+  const groups: DescribeShareGroupOffsetsResponseGroup[] = new Array(groupsLength);
+  for (let i = 0; i < groupsLength; i++) groups[i] = readDescribeShareGroupOffsetsResponseGroup(reader, version);
   reader.skipTags();
   return { throttleTimeMs, groups };
 }

@@ -50,8 +50,8 @@ function readDescribeTopicPartitionsRequestCursor(reader: Reader, _version: numb
 
 export function readDescribeTopicPartitionsRequest(reader: Reader, version: number): DescribeTopicPartitionsRequest {
   const topicsLength = reader.compactArrayLength(2);
-  const topics: DescribeTopicPartitionsRequestTopicRequest[] = [];
-  for (let i = 0; i < topicsLength; i++) topics.push(readDescribeTopicPartitionsRequestTopicRequest(reader, version));
+  const topics: DescribeTopicPartitionsRequestTopicRequest[] = new Array(topicsLength);
+  for (let i = 0; i < topicsLength; i++) topics[i] = readDescribeTopicPartitionsRequestTopicRequest(reader, version);
   const responsePartitionLimit = reader.int32();
   const cursor = reader.structPresent() ? readDescribeTopicPartitionsRequestCursor(reader, version) : null;
   reader.skipTags();
@@ -151,20 +151,20 @@ function readDescribeTopicPartitionsResponsePartition(reader: Reader, _version: 
   const leaderId = reader.int32();
   const leaderEpoch = reader.int32();
   const replicaNodesLength = reader.compactArrayLength(4);
-  const replicaNodes: number[] = [];
-  for (let i = 0; i < replicaNodesLength; i++) replicaNodes.push(reader.int32());
+  const replicaNodes: number[] = new Array(replicaNodesLength);
+  for (let i = 0; i < replicaNodesLength; i++) replicaNodes[i] = reader.int32();
   const isrNodesLength = reader.compactArrayLength(4);
-  const isrNodes: number[] = [];
-  for (let i = 0; i < isrNodesLength; i++) isrNodes.push(reader.int32());
+  const isrNodes: number[] = new Array(isrNodesLength);
+  for (let i = 0; i < isrNodesLength; i++) isrNodes[i] = reader.int32();
   const eligibleLeaderReplicasLength = reader.compactNullableArrayLength(4);
-  const eligibleLeaderReplicas: number[] | null = eligibleLeaderReplicasLength < 0 ? null : [];
-  for (let i = 0; i < eligibleLeaderReplicasLength; i++) eligibleLeaderReplicas!.push(reader.int32());
+  const eligibleLeaderReplicas: number[] | null = eligibleLeaderReplicasLength < 0 ? null : new Array(eligibleLeaderReplicasLength);
+  for (let i = 0; i < eligibleLeaderReplicasLength; i++) eligibleLeaderReplicas![i] = reader.int32();
   const lastKnownElrLength = reader.compactNullableArrayLength(4);
-  const lastKnownElr: number[] | null = lastKnownElrLength < 0 ? null : [];
-  for (let i = 0; i < lastKnownElrLength; i++) lastKnownElr!.push(reader.int32());
+  const lastKnownElr: number[] | null = lastKnownElrLength < 0 ? null : new Array(lastKnownElrLength);
+  for (let i = 0; i < lastKnownElrLength; i++) lastKnownElr![i] = reader.int32();
   const offlineReplicasLength = reader.compactArrayLength(4);
-  const offlineReplicas: number[] = [];
-  for (let i = 0; i < offlineReplicasLength; i++) offlineReplicas.push(reader.int32());
+  const offlineReplicas: number[] = new Array(offlineReplicasLength);
+  for (let i = 0; i < offlineReplicasLength; i++) offlineReplicas[i] = reader.int32();
   reader.skipTags();
   return { errorCode, partitionIndex, leaderId, leaderEpoch, replicaNodes, isrNodes, eligibleLeaderReplicas, lastKnownElr, offlineReplicas };
 }
@@ -175,8 +175,8 @@ function readDescribeTopicPartitionsResponseTopic(reader: Reader, version: numbe
   const topicId = reader.uuid();
   const isInternal = reader.bool();
   const partitionsLength = reader.compactArrayLength(20);
-  const partitions: DescribeTopicPartitionsResponsePartition[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(readDescribeTopicPartitionsResponsePartition(reader, version));
+  const partitions: DescribeTopicPartitionsResponsePartition[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = readDescribeTopicPartitionsResponsePartition(reader, version);
   const topicAuthorizedOperations = reader.int32();
   reader.skipTags();
   return { errorCode, name, topicId, isInternal, partitions, topicAuthorizedOperations };
@@ -192,8 +192,8 @@ function readDescribeTopicPartitionsResponseCursor(reader: Reader, _version: num
 export function readDescribeTopicPartitionsResponse(reader: Reader, version: number): DescribeTopicPartitionsResponse {
   const throttleTimeMs = reader.int32();
   const topicsLength = reader.compactArrayLength(26);
-  const topics: DescribeTopicPartitionsResponseTopic[] = [];
-  for (let i = 0; i < topicsLength; i++) topics.push(readDescribeTopicPartitionsResponseTopic(reader, version));
+  const topics: DescribeTopicPartitionsResponseTopic[] = new Array(topicsLength);
+  for (let i = 0; i < topicsLength; i++) topics[i] = readDescribeTopicPartitionsResponseTopic(reader, version);
   const nextCursor = reader.structPresent() ? readDescribeTopicPartitionsResponseCursor(reader, version) : null;
   reader.skipTags();
   return { throttleTimeMs, topics, nextCursor };

@@ -15,8 +15,8 @@ export interface DescribeTransactionsRequestInput {
 
 export function readDescribeTransactionsRequest(reader: Reader, _version: number): DescribeTransactionsRequest {
   const transactionalIdsLength = reader.compactArrayLength(1);
-  const transactionalIds: string[] = [];
-  for (let i = 0; i < transactionalIdsLength; i++) transactionalIds.push(reader.compactString());
+  const transactionalIds: string[] = new Array(transactionalIdsLength);
+  for (let i = 0; i < transactionalIdsLength; i++) transactionalIds[i] = reader.compactString();
   reader.skipTags();
   return { transactionalIds };
 }
@@ -74,8 +74,8 @@ export interface DescribeTransactionsResponseInput {
 function readDescribeTransactionsResponseTopicData(reader: Reader, _version: number): DescribeTransactionsResponseTopicData {
   const topic = reader.compactString();
   const partitionsLength = reader.compactArrayLength(4);
-  const partitions: number[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(reader.int32());
+  const partitions: number[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = reader.int32();
   reader.skipTags();
   return { topic, partitions };
 }
@@ -89,8 +89,8 @@ function readDescribeTransactionsResponseTransactionState(reader: Reader, versio
   const producerId = reader.int64();
   const producerEpoch = reader.int16();
   const topicsLength = reader.compactArrayLength(3);
-  const topics: DescribeTransactionsResponseTopicData[] = [];
-  for (let i = 0; i < topicsLength; i++) topics.push(readDescribeTransactionsResponseTopicData(reader, version));
+  const topics: DescribeTransactionsResponseTopicData[] = new Array(topicsLength);
+  for (let i = 0; i < topicsLength; i++) topics[i] = readDescribeTransactionsResponseTopicData(reader, version);
   reader.skipTags();
   return { errorCode, transactionalId, transactionState, transactionTimeoutMs, transactionStartTimeMs, producerId, producerEpoch, topics };
 }
@@ -98,8 +98,8 @@ function readDescribeTransactionsResponseTransactionState(reader: Reader, versio
 export function readDescribeTransactionsResponse(reader: Reader, version: number): DescribeTransactionsResponse {
   const throttleTimeMs = reader.int32();
   const transactionStatesLength = reader.compactArrayLength(28);
-  const transactionStates: DescribeTransactionsResponseTransactionState[] = [];
-  for (let i = 0; i < transactionStatesLength; i++) transactionStates.push(readDescribeTransactionsResponseTransactionState(reader, version));
+  const transactionStates: DescribeTransactionsResponseTransactionState[] = new Array(transactionStatesLength);
+  for (let i = 0; i < transactionStatesLength; i++) transactionStates[i] = readDescribeTransactionsResponseTransactionState(reader, version);
   reader.skipTags();
   return { throttleTimeMs, transactionStates };
 }

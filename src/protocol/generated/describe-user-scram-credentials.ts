@@ -29,8 +29,8 @@ function readDescribeUserScramCredentialsRequestUserName(reader: Reader, _versio
 
 export function readDescribeUserScramCredentialsRequest(reader: Reader, version: number): DescribeUserScramCredentialsRequest {
   const usersLength = reader.compactNullableArrayLength(2);
-  const users: DescribeUserScramCredentialsRequestUserName[] | null = usersLength < 0 ? null : [];
-  for (let i = 0; i < usersLength; i++) users!.push(readDescribeUserScramCredentialsRequestUserName(reader, version));
+  const users: DescribeUserScramCredentialsRequestUserName[] | null = usersLength < 0 ? null : new Array(usersLength);
+  for (let i = 0; i < usersLength; i++) users![i] = readDescribeUserScramCredentialsRequestUserName(reader, version);
   reader.skipTags();
   return { users };
 }
@@ -98,8 +98,8 @@ function readDescribeUserScramCredentialsResponseDescribeUserScramCredentialsRes
   const errorCode = reader.int16();
   const errorMessage = reader.compactNullableString();
   const credentialInfosLength = reader.compactArrayLength(6);
-  const credentialInfos: DescribeUserScramCredentialsResponseCredentialInfo[] = [];
-  for (let i = 0; i < credentialInfosLength; i++) credentialInfos.push(readDescribeUserScramCredentialsResponseCredentialInfo(reader, version));
+  const credentialInfos: DescribeUserScramCredentialsResponseCredentialInfo[] = new Array(credentialInfosLength);
+  for (let i = 0; i < credentialInfosLength; i++) credentialInfos[i] = readDescribeUserScramCredentialsResponseCredentialInfo(reader, version);
   reader.skipTags();
   return { user, errorCode, errorMessage, credentialInfos };
 }
@@ -109,8 +109,8 @@ export function readDescribeUserScramCredentialsResponse(reader: Reader, version
   const errorCode = reader.int16();
   const errorMessage = reader.compactNullableString();
   const resultsLength = reader.compactArrayLength(6);
-  const results: DescribeUserScramCredentialsResponseDescribeUserScramCredentialsResult[] = [];
-  for (let i = 0; i < resultsLength; i++) results.push(readDescribeUserScramCredentialsResponseDescribeUserScramCredentialsResult(reader, version));
+  const results: DescribeUserScramCredentialsResponseDescribeUserScramCredentialsResult[] = new Array(resultsLength);
+  for (let i = 0; i < resultsLength; i++) results[i] = readDescribeUserScramCredentialsResponseDescribeUserScramCredentialsResult(reader, version);
   reader.skipTags();
   return { throttleTimeMs, errorCode, errorMessage, results };
 }

@@ -33,8 +33,8 @@ function readElectLeadersRequestTopicPartitions(reader: Reader, version: number)
   const flexible = version === 2;
   const topic = flexible ? reader.compactString() : reader.string();
   const partitionsLength = flexible ? reader.compactArrayLength(4) : reader.arrayLength(4);
-  const partitions: number[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(reader.int32());
+  const partitions: number[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = reader.int32();
   if (flexible) reader.skipTags();
   return { topic, partitions };
 }
@@ -43,8 +43,8 @@ export function readElectLeadersRequest(reader: Reader, version: number): ElectL
   const flexible = version === 2;
   const electionType = version >= 1 ? reader.int8() : 0;
   const topicPartitionsLength = flexible ? reader.compactNullableArrayLength(3) : reader.nullableArrayLength(3);
-  const topicPartitions: ElectLeadersRequestTopicPartitions[] | null = topicPartitionsLength < 0 ? null : [];
-  for (let i = 0; i < topicPartitionsLength; i++) topicPartitions!.push(readElectLeadersRequestTopicPartitions(reader, version));
+  const topicPartitions: ElectLeadersRequestTopicPartitions[] | null = topicPartitionsLength < 0 ? null : new Array(topicPartitionsLength);
+  for (let i = 0; i < topicPartitionsLength; i++) topicPartitions![i] = readElectLeadersRequestTopicPartitions(reader, version);
   const timeoutMs = reader.int32();
   if (flexible) reader.skipTags();
   return { electionType, topicPartitions, timeoutMs };
@@ -123,8 +123,8 @@ function readElectLeadersResponseReplicaElectionResult(reader: Reader, version: 
   const flexible = version === 2;
   const topic = flexible ? reader.compactString() : reader.string();
   const partitionResultLength = flexible ? reader.compactArrayLength(8) : reader.arrayLength(8);
-  const partitionResult: ElectLeadersResponsePartitionResult[] = [];
-  for (let i = 0; i < partitionResultLength; i++) partitionResult.push(readElectLeadersResponsePartitionResult(reader, version));
+  const partitionResult: ElectLeadersResponsePartitionResult[] = new Array(partitionResultLength);
+  for (let i = 0; i < partitionResultLength; i++) partitionResult[i] = readElectLeadersResponsePartitionResult(reader, version);
   if (flexible) reader.skipTags();
   return { topic, partitionResult };
 }
@@ -134,8 +134,8 @@ export function readElectLeadersResponse(reader: Reader, version: number): Elect
   const throttleTimeMs = reader.int32();
   const errorCode = version >= 1 ? reader.int16() : 0;
   const replicaElectionResultsLength = flexible ? reader.compactArrayLength(3) : reader.arrayLength(3);
-  const replicaElectionResults: ElectLeadersResponseReplicaElectionResult[] = [];
-  for (let i = 0; i < replicaElectionResultsLength; i++) replicaElectionResults.push(readElectLeadersResponseReplicaElectionResult(reader, version));
+  const replicaElectionResults: ElectLeadersResponseReplicaElectionResult[] = new Array(replicaElectionResultsLength);
+  for (let i = 0; i < replicaElectionResultsLength; i++) replicaElectionResults[i] = readElectLeadersResponseReplicaElectionResult(reader, version);
   if (flexible) reader.skipTags();
   return { throttleTimeMs, errorCode, replicaElectionResults };
 }

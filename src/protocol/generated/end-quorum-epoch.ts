@@ -81,11 +81,11 @@ function readEndQuorumEpochRequestPartitionData(reader: Reader, version: number)
   const leaderId = reader.int32();
   const leaderEpoch = reader.int32();
   const preferredSuccessorsLength = version === 0 ? reader.arrayLength(4) : 0;
-  const preferredSuccessors: number[] = [];
-  for (let i = 0; i < preferredSuccessorsLength; i++) preferredSuccessors.push(reader.int32());
+  const preferredSuccessors: number[] = new Array(preferredSuccessorsLength);
+  for (let i = 0; i < preferredSuccessorsLength; i++) preferredSuccessors[i] = reader.int32();
   const preferredCandidatesLength = version === 1 ? reader.compactArrayLength(21) : 0;
-  const preferredCandidates: EndQuorumEpochRequestReplicaInfo[] = [];
-  for (let i = 0; i < preferredCandidatesLength; i++) preferredCandidates.push(readEndQuorumEpochRequestReplicaInfo(reader, version));
+  const preferredCandidates: EndQuorumEpochRequestReplicaInfo[] = new Array(preferredCandidatesLength);
+  for (let i = 0; i < preferredCandidatesLength; i++) preferredCandidates[i] = readEndQuorumEpochRequestReplicaInfo(reader, version);
   if (flexible) reader.skipTags();
   return { partitionIndex, leaderId, leaderEpoch, preferredSuccessors, preferredCandidates };
 }
@@ -94,8 +94,8 @@ function readEndQuorumEpochRequestTopicData(reader: Reader, version: number): En
   const flexible = version === 1;
   const topicName = flexible ? reader.compactString() : reader.string();
   const partitionsLength = flexible ? reader.compactArrayLength(14) : reader.arrayLength(14);
-  const partitions: EndQuorumEpochRequestPartitionData[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(readEndQuorumEpochRequestPartitionData(reader, version));
+  const partitions: EndQuorumEpochRequestPartitionData[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = readEndQuorumEpochRequestPartitionData(reader, version);
   if (flexible) reader.skipTags();
   return { topicName, partitions };
 }
@@ -112,11 +112,11 @@ export function readEndQuorumEpochRequest(reader: Reader, version: number): EndQ
   const flexible = version === 1;
   const clusterId = flexible ? reader.compactNullableString() : reader.nullableString();
   const topicsLength = flexible ? reader.compactArrayLength(3) : reader.arrayLength(3);
-  const topics: EndQuorumEpochRequestTopicData[] = [];
-  for (let i = 0; i < topicsLength; i++) topics.push(readEndQuorumEpochRequestTopicData(reader, version));
+  const topics: EndQuorumEpochRequestTopicData[] = new Array(topicsLength);
+  for (let i = 0; i < topicsLength; i++) topics[i] = readEndQuorumEpochRequestTopicData(reader, version);
   const leaderEndpointsLength = version === 1 ? reader.compactArrayLength(5) : 0;
-  const leaderEndpoints: EndQuorumEpochRequestLeaderEndpoint[] = [];
-  for (let i = 0; i < leaderEndpointsLength; i++) leaderEndpoints.push(readEndQuorumEpochRequestLeaderEndpoint(reader, version));
+  const leaderEndpoints: EndQuorumEpochRequestLeaderEndpoint[] = new Array(leaderEndpointsLength);
+  for (let i = 0; i < leaderEndpointsLength; i++) leaderEndpoints[i] = readEndQuorumEpochRequestLeaderEndpoint(reader, version);
   if (flexible) reader.skipTags();
   return { clusterId, topics, leaderEndpoints };
 }
@@ -244,8 +244,8 @@ function readEndQuorumEpochResponseTopicData(reader: Reader, version: number): E
   const flexible = version === 1;
   const topicName = flexible ? reader.compactString() : reader.string();
   const partitionsLength = flexible ? reader.compactArrayLength(14) : reader.arrayLength(14);
-  const partitions: EndQuorumEpochResponsePartitionData[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(readEndQuorumEpochResponsePartitionData(reader, version));
+  const partitions: EndQuorumEpochResponsePartitionData[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = readEndQuorumEpochResponsePartitionData(reader, version);
   if (flexible) reader.skipTags();
   return { topicName, partitions };
 }
@@ -262,8 +262,8 @@ export function readEndQuorumEpochResponse(reader: Reader, version: number): End
   const flexible = version === 1;
   const errorCode = reader.int16();
   const topicsLength = flexible ? reader.compactArrayLength(3) : reader.arrayLength(3);
-  const topics: EndQuorumEpochResponseTopicData[] = [];
-  for (let i = 0; i < topicsLength; i++) topics.push(readEndQuorumEpochResponseTopicData(reader, version));
+  const topics: EndQuorumEpochResponseTopicData[] = new Array(topicsLength);
+  for (let i = 0; i < topicsLength; i++) topics[i] = readEndQuorumEpochResponseTopicData(reader, version);
   let nodeEndpoints: EndQuorumEpochResponseNodeEndpoint[] = [];
   if (flexible) {
     for (let tags = reader.tagCount(); tags > 0; tags--) {
@@ -272,8 +272,8 @@ export function readEndQuorumEpochResponse(reader: Reader, version: number): End
       switch (tag) {
         case 0: {
           const nodeEndpointsLength = reader.compactArrayLength(8);
-          nodeEndpoints = [];
-          for (let i = 0; i < nodeEndpointsLength; i++) nodeEndpoints.push(readEndQuorumEpochResponseNodeEndpoint(reader, version));
+          nodeEndpoints = new Array(nodeEndpointsLength);
+          for (let i = 0; i < nodeEndpointsLength; i++) nodeEndpoints[i] = readEndQuorumEpochResponseNodeEndpoint(reader, version);
           break;
         }
         default:

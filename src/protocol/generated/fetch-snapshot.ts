@@ -91,8 +91,8 @@ function readFetchSnapshotRequestPartitionSnapshot(reader: Reader, version: numb
 function readFetchSnapshotRequestTopicSnapshot(reader: Reader, version: number): FetchSnapshotRequestTopicSnapshot {
   const name = reader.compactString();
   const partitionsLength = reader.compactArrayLength(30);
-  const partitions: FetchSnapshotRequestPartitionSnapshot[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(readFetchSnapshotRequestPartitionSnapshot(reader, version));
+  const partitions: FetchSnapshotRequestPartitionSnapshot[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = readFetchSnapshotRequestPartitionSnapshot(reader, version);
   reader.skipTags();
   return { name, partitions };
 }
@@ -101,8 +101,8 @@ export function readFetchSnapshotRequest(reader: Reader, version: number): Fetch
   const replicaId = reader.int32();
   const maxBytes = reader.int32();
   const topicsLength = reader.compactArrayLength(3);
-  const topics: FetchSnapshotRequestTopicSnapshot[] = [];
-  for (let i = 0; i < topicsLength; i++) topics.push(readFetchSnapshotRequestTopicSnapshot(reader, version));
+  const topics: FetchSnapshotRequestTopicSnapshot[] = new Array(topicsLength);
+  for (let i = 0; i < topicsLength; i++) topics[i] = readFetchSnapshotRequestTopicSnapshot(reader, version);
   let clusterId: string | null = null;
   for (let tags = reader.tagCount(); tags > 0; tags--) {
     const tag = reader.uvarint();
@@ -288,8 +288,8 @@ function readFetchSnapshotResponsePartitionSnapshot(reader: Reader, version: num
 function readFetchSnapshotResponseTopicSnapshot(reader: Reader, version: number): FetchSnapshotResponseTopicSnapshot {
   const name = reader.compactString();
   const partitionsLength = reader.compactArrayLength(37);
-  const partitions: FetchSnapshotResponsePartitionSnapshot[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(readFetchSnapshotResponsePartitionSnapshot(reader, version));
+  const partitions: FetchSnapshotResponsePartitionSnapshot[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = readFetchSnapshotResponsePartitionSnapshot(reader, version);
   reader.skipTags();
   return { name, partitions };
 }
@@ -306,8 +306,8 @@ export function readFetchSnapshotResponse(reader: Reader, version: number): Fetc
   const throttleTimeMs = reader.int32();
   const errorCode = reader.int16();
   const topicsLength = reader.compactArrayLength(3);
-  const topics: FetchSnapshotResponseTopicSnapshot[] = [];
-  for (let i = 0; i < topicsLength; i++) topics.push(readFetchSnapshotResponseTopicSnapshot(reader, version));
+  const topics: FetchSnapshotResponseTopicSnapshot[] = new Array(topicsLength);
+  for (let i = 0; i < topicsLength; i++) topics[i] = readFetchSnapshotResponseTopicSnapshot(reader, version);
   let nodeEndpoints: FetchSnapshotResponseNodeEndpoint[] = [];
   for (let tags = reader.tagCount(); tags > 0; tags--) {
     const tag = reader.uvarint();
@@ -316,8 +316,8 @@ export function readFetchSnapshotResponse(reader: Reader, version: number): Fetc
       case 0: {
         if (version === 1) {
           const nodeEndpointsLength = reader.compactArrayLength(8);
-          nodeEndpoints = [];
-          for (let i = 0; i < nodeEndpointsLength; i++) nodeEndpoints.push(readFetchSnapshotResponseNodeEndpoint(reader, version));
+          nodeEndpoints = new Array(nodeEndpointsLength);
+          for (let i = 0; i < nodeEndpointsLength; i++) nodeEndpoints[i] = readFetchSnapshotResponseNodeEndpoint(reader, version);
         } else reader.skipTo(end);
         break;
       }

@@ -162,8 +162,8 @@ function readFetchRequestFetchTopic(reader: Reader, version: number): FetchReque
   const topic = version <= 12 ? (flexible ? reader.compactString() : reader.string()) : '';
   const topicId = version >= 13 ? reader.uuid() : ZERO_UUID;
   const partitionsLength = flexible ? reader.compactArrayLength(16) : reader.arrayLength(16);
-  const partitions: FetchRequestFetchPartition[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(readFetchRequestFetchPartition(reader, version));
+  const partitions: FetchRequestFetchPartition[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = readFetchRequestFetchPartition(reader, version);
   if (flexible) reader.skipTags();
   return { topic, topicId, partitions };
 }
@@ -173,8 +173,8 @@ function readFetchRequestForgottenTopic(reader: Reader, version: number): FetchR
   const topic = version <= 12 ? (flexible ? reader.compactString() : reader.string()) : '';
   const topicId = version >= 13 ? reader.uuid() : ZERO_UUID;
   const partitionsLength = flexible ? reader.compactArrayLength(4) : reader.arrayLength(4);
-  const partitions: number[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(reader.int32());
+  const partitions: number[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = reader.int32();
   if (flexible) reader.skipTags();
   return { topic, topicId, partitions };
 }
@@ -189,11 +189,11 @@ export function readFetchRequest(reader: Reader, version: number): FetchRequest 
   const sessionId = version >= 7 ? reader.int32() : 0;
   const sessionEpoch = version >= 7 ? reader.int32() : -1;
   const topicsLength = flexible ? reader.compactArrayLength(3) : reader.arrayLength(3);
-  const topics: FetchRequestFetchTopic[] = [];
-  for (let i = 0; i < topicsLength; i++) topics.push(readFetchRequestFetchTopic(reader, version));
+  const topics: FetchRequestFetchTopic[] = new Array(topicsLength);
+  for (let i = 0; i < topicsLength; i++) topics[i] = readFetchRequestFetchTopic(reader, version);
   const forgottenTopicsDataLength = version >= 7 ? (flexible ? reader.compactArrayLength(3) : reader.arrayLength(3)) : 0;
-  const forgottenTopicsData: FetchRequestForgottenTopic[] = [];
-  for (let i = 0; i < forgottenTopicsDataLength; i++) forgottenTopicsData.push(readFetchRequestForgottenTopic(reader, version));
+  const forgottenTopicsData: FetchRequestForgottenTopic[] = new Array(forgottenTopicsDataLength);
+  for (let i = 0; i < forgottenTopicsDataLength; i++) forgottenTopicsData[i] = readFetchRequestForgottenTopic(reader, version);
   const rackId = version >= 11 ? (flexible ? reader.compactString() : reader.string()) : '';
   let clusterId: string | null = null;
   let replicaState: FetchRequestReplicaState = defaultFetchRequestReplicaState;
@@ -520,8 +520,8 @@ function readFetchResponsePartitionData(reader: Reader, version: number): FetchR
   const lastStableOffset = reader.int64();
   const logStartOffset = version >= 5 ? reader.int64() : -1;
   const abortedTransactionsLength = flexible ? reader.compactNullableArrayLength(16) : reader.nullableArrayLength(16);
-  const abortedTransactions: FetchResponseAbortedTransaction[] | null = abortedTransactionsLength < 0 ? null : [];
-  for (let i = 0; i < abortedTransactionsLength; i++) abortedTransactions!.push(readFetchResponseAbortedTransaction(reader, version));
+  const abortedTransactions: FetchResponseAbortedTransaction[] | null = abortedTransactionsLength < 0 ? null : new Array(abortedTransactionsLength);
+  for (let i = 0; i < abortedTransactionsLength; i++) abortedTransactions![i] = readFetchResponseAbortedTransaction(reader, version);
   const preferredReadReplica = version >= 11 ? reader.int32() : -1;
   const records = flexible ? reader.compactNullableBytes() : reader.nullableBytes();
   let divergingEpoch: FetchResponseEpochEndOffset = defaultFetchResponseEpochEndOffset;
@@ -558,8 +558,8 @@ function readFetchResponseFetchableTopicResponse(reader: Reader, version: number
   const topic = version <= 12 ? (flexible ? reader.compactString() : reader.string()) : '';
   const topicId = version >= 13 ? reader.uuid() : ZERO_UUID;
   const partitionsLength = flexible ? reader.compactArrayLength(30) : reader.arrayLength(30);
-  const partitions: FetchResponsePartitionData[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(readFetchResponsePartitionData(reader, version));
+  const partitions: FetchResponsePartitionData[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = readFetchResponsePartitionData(reader, version);
   if (flexible) reader.skipTags();
   return { topic, topicId, partitions };
 }
@@ -579,8 +579,8 @@ export function readFetchResponse(reader: Reader, version: number): FetchRespons
   const errorCode = version >= 7 ? reader.int16() : 0;
   const sessionId = version >= 7 ? reader.int32() : 0;
   const responsesLength = flexible ? reader.compactArrayLength(3) : reader.arrayLength(3);
-  const responses: FetchResponseFetchableTopicResponse[] = [];
-  for (let i = 0; i < responsesLength; i++) responses.push(readFetchResponseFetchableTopicResponse(reader, version));
+  const responses: FetchResponseFetchableTopicResponse[] = new Array(responsesLength);
+  for (let i = 0; i < responsesLength; i++) responses[i] = readFetchResponseFetchableTopicResponse(reader, version);
   let nodeEndpoints: FetchResponseNodeEndpoint[] = [];
   if (flexible) {
     for (let tags = reader.tagCount(); tags > 0; tags--) {
@@ -590,8 +590,8 @@ export function readFetchResponse(reader: Reader, version: number): FetchRespons
         case 0: {
           if (version >= 16) {
             const nodeEndpointsLength = reader.compactArrayLength(11);
-            nodeEndpoints = [];
-            for (let i = 0; i < nodeEndpointsLength; i++) nodeEndpoints.push(readFetchResponseNodeEndpoint(reader, version));
+            nodeEndpoints = new Array(nodeEndpointsLength);
+            for (let i = 0; i < nodeEndpointsLength; i++) nodeEndpoints[i] = readFetchResponseNodeEndpoint(reader, version);
           } else reader.skipTo(end);
           break;
         }

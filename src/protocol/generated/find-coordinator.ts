@@ -26,8 +26,8 @@ export function readFindCoordinatorRequest(reader: Reader, version: number): Fin
   const key = version <= 3 ? (flexible ? reader.compactString() : reader.string()) : '';
   const keyType = version >= 1 ? reader.int8() : 0;
   const coordinatorKeysLength = version >= 4 ? reader.compactArrayLength(1) : 0;
-  const coordinatorKeys: string[] = [];
-  for (let i = 0; i < coordinatorKeysLength; i++) coordinatorKeys.push(reader.compactString());
+  const coordinatorKeys: string[] = new Array(coordinatorKeysLength);
+  for (let i = 0; i < coordinatorKeysLength; i++) coordinatorKeys[i] = reader.compactString();
   if (flexible) reader.skipTags();
   return { key, keyType, coordinatorKeys };
 }
@@ -116,8 +116,8 @@ export function readFindCoordinatorResponse(reader: Reader, version: number): Fi
   const host = version <= 3 ? (flexible ? reader.compactString() : reader.string()) : '';
   const port = version <= 3 ? reader.int32() : 0;
   const coordinatorsLength = version >= 4 ? reader.compactArrayLength(14) : 0;
-  const coordinators: FindCoordinatorResponseCoordinator[] = [];
-  for (let i = 0; i < coordinatorsLength; i++) coordinators.push(readFindCoordinatorResponseCoordinator(reader, version));
+  const coordinators: FindCoordinatorResponseCoordinator[] = new Array(coordinatorsLength);
+  for (let i = 0; i < coordinatorsLength; i++) coordinators[i] = readFindCoordinatorResponseCoordinator(reader, version);
   if (flexible) reader.skipTags();
   return { throttleTimeMs, errorCode, errorMessage, nodeId, host, port, coordinators };
 }

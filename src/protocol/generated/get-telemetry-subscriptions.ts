@@ -55,14 +55,14 @@ export function readGetTelemetrySubscriptionsResponse(reader: Reader, _version: 
   const clientInstanceId = reader.uuid();
   const subscriptionId = reader.int32();
   const acceptedCompressionTypesLength = reader.compactArrayLength(1);
-  const acceptedCompressionTypes: number[] = [];
-  for (let i = 0; i < acceptedCompressionTypesLength; i++) acceptedCompressionTypes.push(reader.int8());
+  const acceptedCompressionTypes: number[] = new Array(acceptedCompressionTypesLength);
+  for (let i = 0; i < acceptedCompressionTypesLength; i++) acceptedCompressionTypes[i] = reader.int8();
   const pushIntervalMs = reader.int32();
   const telemetryMaxBytes = reader.int32();
   const deltaTemporality = reader.bool();
   const requestedMetricsLength = reader.compactArrayLength(1);
-  const requestedMetrics: string[] = [];
-  for (let i = 0; i < requestedMetricsLength; i++) requestedMetrics.push(reader.compactString());
+  const requestedMetrics: string[] = new Array(requestedMetricsLength);
+  for (let i = 0; i < requestedMetricsLength; i++) requestedMetrics[i] = reader.compactString();
   reader.skipTags();
   return { throttleTimeMs, errorCode, clientInstanceId, subscriptionId, acceptedCompressionTypes, pushIntervalMs, telemetryMaxBytes, deltaTemporality, requestedMetrics };
 }

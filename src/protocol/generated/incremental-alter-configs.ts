@@ -53,8 +53,8 @@ function readIncrementalAlterConfigsRequestAlterConfigsResource(reader: Reader, 
   const resourceType = reader.int8();
   const resourceName = flexible ? reader.compactString() : reader.string();
   const configsLength = flexible ? reader.compactArrayLength(4) : reader.arrayLength(4);
-  const configs: IncrementalAlterConfigsRequestAlterableConfig[] = [];
-  for (let i = 0; i < configsLength; i++) configs.push(readIncrementalAlterConfigsRequestAlterableConfig(reader, version));
+  const configs: IncrementalAlterConfigsRequestAlterableConfig[] = new Array(configsLength);
+  for (let i = 0; i < configsLength; i++) configs[i] = readIncrementalAlterConfigsRequestAlterableConfig(reader, version);
   if (flexible) reader.skipTags();
   return { resourceType, resourceName, configs };
 }
@@ -62,8 +62,8 @@ function readIncrementalAlterConfigsRequestAlterConfigsResource(reader: Reader, 
 export function readIncrementalAlterConfigsRequest(reader: Reader, version: number): IncrementalAlterConfigsRequest {
   const flexible = version === 1;
   const resourcesLength = flexible ? reader.compactArrayLength(4) : reader.arrayLength(4);
-  const resources: IncrementalAlterConfigsRequestAlterConfigsResource[] = [];
-  for (let i = 0; i < resourcesLength; i++) resources.push(readIncrementalAlterConfigsRequestAlterConfigsResource(reader, version));
+  const resources: IncrementalAlterConfigsRequestAlterConfigsResource[] = new Array(resourcesLength);
+  for (let i = 0; i < resourcesLength; i++) resources[i] = readIncrementalAlterConfigsRequestAlterConfigsResource(reader, version);
   const validateOnly = reader.bool();
   if (flexible) reader.skipTags();
   return { resources, validateOnly };
@@ -140,8 +140,8 @@ export function readIncrementalAlterConfigsResponse(reader: Reader, version: num
   const flexible = version === 1;
   const throttleTimeMs = reader.int32();
   const responsesLength = flexible ? reader.compactArrayLength(6) : reader.arrayLength(6);
-  const responses: IncrementalAlterConfigsResponseAlterConfigsResourceResponse[] = [];
-  for (let i = 0; i < responsesLength; i++) responses.push(readIncrementalAlterConfigsResponseAlterConfigsResourceResponse(reader, version));
+  const responses: IncrementalAlterConfigsResponseAlterConfigsResourceResponse[] = new Array(responsesLength);
+  for (let i = 0; i < responsesLength; i++) responses[i] = readIncrementalAlterConfigsResponseAlterConfigsResourceResponse(reader, version);
   if (flexible) reader.skipTags();
   return { throttleTimeMs, responses };
 }

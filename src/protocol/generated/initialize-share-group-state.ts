@@ -48,8 +48,8 @@ function readInitializeShareGroupStateRequestPartitionData(reader: Reader, _vers
 function readInitializeShareGroupStateRequestInitializeStateData(reader: Reader, version: number): InitializeShareGroupStateRequestInitializeStateData {
   const topicId = reader.uuid();
   const partitionsLength = reader.compactArrayLength(17);
-  const partitions: InitializeShareGroupStateRequestPartitionData[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(readInitializeShareGroupStateRequestPartitionData(reader, version));
+  const partitions: InitializeShareGroupStateRequestPartitionData[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = readInitializeShareGroupStateRequestPartitionData(reader, version);
   reader.skipTags();
   return { topicId, partitions };
 }
@@ -57,8 +57,8 @@ function readInitializeShareGroupStateRequestInitializeStateData(reader: Reader,
 export function readInitializeShareGroupStateRequest(reader: Reader, version: number): InitializeShareGroupStateRequest {
   const groupId = reader.compactString();
   const topicsLength = reader.compactArrayLength(18);
-  const topics: InitializeShareGroupStateRequestInitializeStateData[] = [];
-  for (let i = 0; i < topicsLength; i++) topics.push(readInitializeShareGroupStateRequestInitializeStateData(reader, version));
+  const topics: InitializeShareGroupStateRequestInitializeStateData[] = new Array(topicsLength);
+  for (let i = 0; i < topicsLength; i++) topics[i] = readInitializeShareGroupStateRequestInitializeStateData(reader, version);
   reader.skipTags();
   return { groupId, topics };
 }
@@ -128,16 +128,16 @@ function readInitializeShareGroupStateResponsePartitionResult(reader: Reader, _v
 function readInitializeShareGroupStateResponseInitializeStateResult(reader: Reader, version: number): InitializeShareGroupStateResponseInitializeStateResult {
   const topicId = reader.uuid();
   const partitionsLength = reader.compactArrayLength(8);
-  const partitions: InitializeShareGroupStateResponsePartitionResult[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(readInitializeShareGroupStateResponsePartitionResult(reader, version));
+  const partitions: InitializeShareGroupStateResponsePartitionResult[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = readInitializeShareGroupStateResponsePartitionResult(reader, version);
   reader.skipTags();
   return { topicId, partitions };
 }
 
 export function readInitializeShareGroupStateResponse(reader: Reader, version: number): InitializeShareGroupStateResponse {
   const resultsLength = reader.compactArrayLength(18);
-  const results: InitializeShareGroupStateResponseInitializeStateResult[] = [];
-  for (let i = 0; i < resultsLength; i++) results.push(readInitializeShareGroupStateResponseInitializeStateResult(reader, version));
+  const results: InitializeShareGroupStateResponseInitializeStateResult[] = new Array(resultsLength);
+  for (let i = 0; i < resultsLength; i++) results[i] = readInitializeShareGroupStateResponseInitializeStateResult(reader, version);
   reader.skipTags();
   return { results };
 }

@@ -58,8 +58,8 @@ export function readJoinGroupRequest(reader: Reader, version: number): JoinGroup
   const groupInstanceId = version >= 5 ? (flexible ? reader.compactNullableString() : reader.nullableString()) : null;
   const protocolType = flexible ? reader.compactString() : reader.string();
   const protocolsLength = flexible ? reader.compactArrayLength(3) : reader.arrayLength(3);
-  const protocols: JoinGroupRequestProtocol[] = [];
-  for (let i = 0; i < protocolsLength; i++) protocols.push(readJoinGroupRequestProtocol(reader, version));
+  const protocols: JoinGroupRequestProtocol[] = new Array(protocolsLength);
+  for (let i = 0; i < protocolsLength; i++) protocols[i] = readJoinGroupRequestProtocol(reader, version);
   const reason = version >= 8 ? reader.compactNullableString() : null;
   if (flexible) reader.skipTags();
   return { groupId, sessionTimeoutMs, rebalanceTimeoutMs, memberId, groupInstanceId, protocolType, protocols, reason };
@@ -162,8 +162,8 @@ export function readJoinGroupResponse(reader: Reader, version: number): JoinGrou
   const skipAssignment = version === 9 ? reader.bool() : false;
   const memberId = flexible ? reader.compactString() : reader.string();
   const membersLength = flexible ? reader.compactArrayLength(4) : reader.arrayLength(4);
-  const members: JoinGroupResponseMember[] = [];
-  for (let i = 0; i < membersLength; i++) members.push(readJoinGroupResponseMember(reader, version));
+  const members: JoinGroupResponseMember[] = new Array(membersLength);
+  for (let i = 0; i < membersLength; i++) members[i] = readJoinGroupResponseMember(reader, version);
   if (flexible) reader.skipTags();
   return { throttleTimeMs, errorCode, generationId, protocolType, protocolName, leader, skipAssignment, memberId, members };
 }

@@ -42,11 +42,11 @@ export function readLeaderChangeMessage(reader: Reader, version: number): Leader
   const versionField = reader.int16();
   const leaderId = reader.int32();
   const votersLength = reader.compactArrayLength(5);
-  const voters: LeaderChangeMessageVoter[] = [];
-  for (let i = 0; i < votersLength; i++) voters.push(readLeaderChangeMessageVoter(reader, version));
+  const voters: LeaderChangeMessageVoter[] = new Array(votersLength);
+  for (let i = 0; i < votersLength; i++) voters[i] = readLeaderChangeMessageVoter(reader, version);
   const grantingVotersLength = reader.compactArrayLength(5);
-  const grantingVoters: LeaderChangeMessageVoter[] = [];
-  for (let i = 0; i < grantingVotersLength; i++) grantingVoters.push(readLeaderChangeMessageVoter(reader, version));
+  const grantingVoters: LeaderChangeMessageVoter[] = new Array(grantingVotersLength);
+  for (let i = 0; i < grantingVotersLength; i++) grantingVoters[i] = readLeaderChangeMessageVoter(reader, version);
   reader.skipTags();
   return { version: versionField, leaderId, voters, grantingVoters };
 }

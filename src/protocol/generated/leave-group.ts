@@ -47,8 +47,8 @@ export function readLeaveGroupRequest(reader: Reader, version: number): LeaveGro
   const groupId = flexible ? reader.compactString() : reader.string();
   const memberId = version <= 2 ? reader.string() : '';
   const membersLength = version >= 3 ? (flexible ? reader.compactArrayLength(3) : reader.arrayLength(3)) : 0;
-  const members: LeaveGroupRequestMemberIdentity[] = [];
-  for (let i = 0; i < membersLength; i++) members.push(readLeaveGroupRequestMemberIdentity(reader, version));
+  const members: LeaveGroupRequestMemberIdentity[] = new Array(membersLength);
+  for (let i = 0; i < membersLength; i++) members[i] = readLeaveGroupRequestMemberIdentity(reader, version);
   if (flexible) reader.skipTags();
   return { groupId, memberId, members };
 }
@@ -123,8 +123,8 @@ export function readLeaveGroupResponse(reader: Reader, version: number): LeaveGr
   const throttleTimeMs = version >= 1 ? reader.int32() : 0;
   const errorCode = reader.int16();
   const membersLength = version >= 3 ? (flexible ? reader.compactArrayLength(5) : reader.arrayLength(5)) : 0;
-  const members: LeaveGroupResponseMemberResponse[] = [];
-  for (let i = 0; i < membersLength; i++) members.push(readLeaveGroupResponseMemberResponse(reader, version));
+  const members: LeaveGroupResponseMemberResponse[] = new Array(membersLength);
+  for (let i = 0; i < membersLength; i++) members[i] = readLeaveGroupResponseMemberResponse(reader, version);
   if (flexible) reader.skipTags();
   return { throttleTimeMs, errorCode, members };
 }

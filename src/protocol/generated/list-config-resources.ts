@@ -17,8 +17,8 @@ export interface ListConfigResourcesRequestInput {
 
 export function readListConfigResourcesRequest(reader: Reader, version: number): ListConfigResourcesRequest {
   const resourceTypesLength = version === 1 ? reader.compactArrayLength(1) : 0;
-  const resourceTypes: number[] = [];
-  for (let i = 0; i < resourceTypesLength; i++) resourceTypes.push(reader.int8());
+  const resourceTypes: number[] = new Array(resourceTypesLength);
+  for (let i = 0; i < resourceTypesLength; i++) resourceTypes[i] = reader.int8();
   reader.skipTags();
   return { resourceTypes };
 }
@@ -67,8 +67,8 @@ export function readListConfigResourcesResponse(reader: Reader, version: number)
   const throttleTimeMs = reader.int32();
   const errorCode = reader.int16();
   const configResourcesLength = reader.compactArrayLength(2);
-  const configResources: ListConfigResourcesResponseConfigResource[] = [];
-  for (let i = 0; i < configResourcesLength; i++) configResources.push(readListConfigResourcesResponseConfigResource(reader, version));
+  const configResources: ListConfigResourcesResponseConfigResource[] = new Array(configResourcesLength);
+  for (let i = 0; i < configResourcesLength; i++) configResources[i] = readListConfigResourcesResponseConfigResource(reader, version);
   reader.skipTags();
   return { throttleTimeMs, errorCode, configResources };
 }

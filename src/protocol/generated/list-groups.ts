@@ -21,11 +21,11 @@ export interface ListGroupsRequestInput {
 export function readListGroupsRequest(reader: Reader, version: number): ListGroupsRequest {
   const flexible = version >= 3;
   const statesFilterLength = version >= 4 ? reader.compactArrayLength(1) : 0;
-  const statesFilter: string[] = [];
-  for (let i = 0; i < statesFilterLength; i++) statesFilter.push(reader.compactString());
+  const statesFilter: string[] = new Array(statesFilterLength);
+  for (let i = 0; i < statesFilterLength; i++) statesFilter[i] = reader.compactString();
   const typesFilterLength = version === 5 ? reader.compactArrayLength(1) : 0;
-  const typesFilter: string[] = [];
-  for (let i = 0; i < typesFilterLength; i++) typesFilter.push(reader.compactString());
+  const typesFilter: string[] = new Array(typesFilterLength);
+  for (let i = 0; i < typesFilterLength; i++) typesFilter[i] = reader.compactString();
   if (flexible) reader.skipTags();
   return { statesFilter, typesFilter };
 }
@@ -90,8 +90,8 @@ export function readListGroupsResponse(reader: Reader, version: number): ListGro
   const throttleTimeMs = version >= 1 ? reader.int32() : 0;
   const errorCode = reader.int16();
   const groupsLength = flexible ? reader.compactArrayLength(3) : reader.arrayLength(3);
-  const groups: ListGroupsResponseListedGroup[] = [];
-  for (let i = 0; i < groupsLength; i++) groups.push(readListGroupsResponseListedGroup(reader, version));
+  const groups: ListGroupsResponseListedGroup[] = new Array(groupsLength);
+  for (let i = 0; i < groupsLength; i++) groups[i] = readListGroupsResponseListedGroup(reader, version);
   if (flexible) reader.skipTags();
   return { throttleTimeMs, errorCode, groups };
 }

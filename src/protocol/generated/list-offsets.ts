@@ -58,8 +58,8 @@ function readListOffsetsRequestListOffsetsTopic(reader: Reader, version: number)
   const flexible = version >= 6;
   const name = flexible ? reader.compactString() : reader.string();
   const partitionsLength = flexible ? reader.compactArrayLength(12) : reader.arrayLength(12);
-  const partitions: ListOffsetsRequestListOffsetsPartition[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(readListOffsetsRequestListOffsetsPartition(reader, version));
+  const partitions: ListOffsetsRequestListOffsetsPartition[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = readListOffsetsRequestListOffsetsPartition(reader, version);
   if (flexible) reader.skipTags();
   return { name, partitions };
 }
@@ -69,8 +69,8 @@ export function readListOffsetsRequest(reader: Reader, version: number): ListOff
   const replicaId = reader.int32();
   const isolationLevel = version >= 2 ? reader.int8() : 0;
   const topicsLength = flexible ? reader.compactArrayLength(3) : reader.arrayLength(3);
-  const topics: ListOffsetsRequestListOffsetsTopic[] = [];
-  for (let i = 0; i < topicsLength; i++) topics.push(readListOffsetsRequestListOffsetsTopic(reader, version));
+  const topics: ListOffsetsRequestListOffsetsTopic[] = new Array(topicsLength);
+  for (let i = 0; i < topicsLength; i++) topics[i] = readListOffsetsRequestListOffsetsTopic(reader, version);
   const timeoutMs = version >= 10 ? reader.int32() : 0;
   if (flexible) reader.skipTags();
   return { replicaId, isolationLevel, topics, timeoutMs };
@@ -167,8 +167,8 @@ function readListOffsetsResponseListOffsetsTopicResponse(reader: Reader, version
   const flexible = version >= 6;
   const name = flexible ? reader.compactString() : reader.string();
   const partitionsLength = flexible ? reader.compactArrayLength(22) : reader.arrayLength(22);
-  const partitions: ListOffsetsResponseListOffsetsPartitionResponse[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(readListOffsetsResponseListOffsetsPartitionResponse(reader, version));
+  const partitions: ListOffsetsResponseListOffsetsPartitionResponse[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = readListOffsetsResponseListOffsetsPartitionResponse(reader, version);
   if (flexible) reader.skipTags();
   return { name, partitions };
 }
@@ -177,8 +177,8 @@ export function readListOffsetsResponse(reader: Reader, version: number): ListOf
   const flexible = version >= 6;
   const throttleTimeMs = version >= 2 ? reader.int32() : 0;
   const topicsLength = flexible ? reader.compactArrayLength(3) : reader.arrayLength(3);
-  const topics: ListOffsetsResponseListOffsetsTopicResponse[] = [];
-  for (let i = 0; i < topicsLength; i++) topics.push(readListOffsetsResponseListOffsetsTopicResponse(reader, version));
+  const topics: ListOffsetsResponseListOffsetsTopicResponse[] = new Array(topicsLength);
+  for (let i = 0; i < topicsLength; i++) topics[i] = readListOffsetsResponseListOffsetsTopicResponse(reader, version);
   if (flexible) reader.skipTags();
   return { throttleTimeMs, topics };
 }

@@ -28,8 +28,8 @@ export interface ListPartitionReassignmentsRequestInput {
 function readListPartitionReassignmentsRequestListPartitionReassignmentsTopics(reader: Reader, _version: number): ListPartitionReassignmentsRequestListPartitionReassignmentsTopics {
   const name = reader.compactString();
   const partitionIndexesLength = reader.compactArrayLength(4);
-  const partitionIndexes: number[] = [];
-  for (let i = 0; i < partitionIndexesLength; i++) partitionIndexes.push(reader.int32());
+  const partitionIndexes: number[] = new Array(partitionIndexesLength);
+  for (let i = 0; i < partitionIndexesLength; i++) partitionIndexes[i] = reader.int32();
   reader.skipTags();
   return { name, partitionIndexes };
 }
@@ -37,8 +37,8 @@ function readListPartitionReassignmentsRequestListPartitionReassignmentsTopics(r
 export function readListPartitionReassignmentsRequest(reader: Reader, version: number): ListPartitionReassignmentsRequest {
   const timeoutMs = reader.int32();
   const topicsLength = reader.compactNullableArrayLength(3);
-  const topics: ListPartitionReassignmentsRequestListPartitionReassignmentsTopics[] | null = topicsLength < 0 ? null : [];
-  for (let i = 0; i < topicsLength; i++) topics!.push(readListPartitionReassignmentsRequestListPartitionReassignmentsTopics(reader, version));
+  const topics: ListPartitionReassignmentsRequestListPartitionReassignmentsTopics[] | null = topicsLength < 0 ? null : new Array(topicsLength);
+  for (let i = 0; i < topicsLength; i++) topics![i] = readListPartitionReassignmentsRequestListPartitionReassignmentsTopics(reader, version);
   reader.skipTags();
   return { timeoutMs, topics };
 }
@@ -101,14 +101,14 @@ export interface ListPartitionReassignmentsResponseInput {
 function readListPartitionReassignmentsResponseOngoingPartitionReassignment(reader: Reader, _version: number): ListPartitionReassignmentsResponseOngoingPartitionReassignment {
   const partitionIndex = reader.int32();
   const replicasLength = reader.compactArrayLength(4);
-  const replicas: number[] = [];
-  for (let i = 0; i < replicasLength; i++) replicas.push(reader.int32());
+  const replicas: number[] = new Array(replicasLength);
+  for (let i = 0; i < replicasLength; i++) replicas[i] = reader.int32();
   const addingReplicasLength = reader.compactArrayLength(4);
-  const addingReplicas: number[] = [];
-  for (let i = 0; i < addingReplicasLength; i++) addingReplicas.push(reader.int32());
+  const addingReplicas: number[] = new Array(addingReplicasLength);
+  for (let i = 0; i < addingReplicasLength; i++) addingReplicas[i] = reader.int32();
   const removingReplicasLength = reader.compactArrayLength(4);
-  const removingReplicas: number[] = [];
-  for (let i = 0; i < removingReplicasLength; i++) removingReplicas.push(reader.int32());
+  const removingReplicas: number[] = new Array(removingReplicasLength);
+  for (let i = 0; i < removingReplicasLength; i++) removingReplicas[i] = reader.int32();
   reader.skipTags();
   return { partitionIndex, replicas, addingReplicas, removingReplicas };
 }
@@ -116,8 +116,8 @@ function readListPartitionReassignmentsResponseOngoingPartitionReassignment(read
 function readListPartitionReassignmentsResponseOngoingTopicReassignment(reader: Reader, version: number): ListPartitionReassignmentsResponseOngoingTopicReassignment {
   const name = reader.compactString();
   const partitionsLength = reader.compactArrayLength(8);
-  const partitions: ListPartitionReassignmentsResponseOngoingPartitionReassignment[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(readListPartitionReassignmentsResponseOngoingPartitionReassignment(reader, version));
+  const partitions: ListPartitionReassignmentsResponseOngoingPartitionReassignment[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = readListPartitionReassignmentsResponseOngoingPartitionReassignment(reader, version);
   reader.skipTags();
   return { name, partitions };
 }
@@ -127,8 +127,8 @@ export function readListPartitionReassignmentsResponse(reader: Reader, version: 
   const errorCode = reader.int16();
   const errorMessage = reader.compactNullableString();
   const topicsLength = reader.compactArrayLength(3);
-  const topics: ListPartitionReassignmentsResponseOngoingTopicReassignment[] = [];
-  for (let i = 0; i < topicsLength; i++) topics.push(readListPartitionReassignmentsResponseOngoingTopicReassignment(reader, version));
+  const topics: ListPartitionReassignmentsResponseOngoingTopicReassignment[] = new Array(topicsLength);
+  for (let i = 0; i < topicsLength; i++) topics[i] = readListPartitionReassignmentsResponseOngoingTopicReassignment(reader, version);
   reader.skipTags();
   return { throttleTimeMs, errorCode, errorMessage, topics };
 }

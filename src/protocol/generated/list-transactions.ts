@@ -24,11 +24,11 @@ export interface ListTransactionsRequestInput {
 
 export function readListTransactionsRequest(reader: Reader, version: number): ListTransactionsRequest {
   const stateFiltersLength = reader.compactArrayLength(1);
-  const stateFilters: string[] = [];
-  for (let i = 0; i < stateFiltersLength; i++) stateFilters.push(reader.compactString());
+  const stateFilters: string[] = new Array(stateFiltersLength);
+  for (let i = 0; i < stateFiltersLength; i++) stateFilters[i] = reader.compactString();
   const producerIdFiltersLength = reader.compactArrayLength(8);
-  const producerIdFilters: number[] = [];
-  for (let i = 0; i < producerIdFiltersLength; i++) producerIdFilters.push(reader.int64());
+  const producerIdFilters: number[] = new Array(producerIdFiltersLength);
+  for (let i = 0; i < producerIdFiltersLength; i++) producerIdFilters[i] = reader.int64();
   const durationFilter = version >= 1 ? reader.int64() : -1;
   const transactionalIdPattern = version === 2 ? reader.compactNullableString() : null;
   reader.skipTags();
@@ -90,11 +90,11 @@ export function readListTransactionsResponse(reader: Reader, version: number): L
   const throttleTimeMs = reader.int32();
   const errorCode = reader.int16();
   const unknownStateFiltersLength = reader.compactArrayLength(1);
-  const unknownStateFilters: string[] = [];
-  for (let i = 0; i < unknownStateFiltersLength; i++) unknownStateFilters.push(reader.compactString());
+  const unknownStateFilters: string[] = new Array(unknownStateFiltersLength);
+  for (let i = 0; i < unknownStateFiltersLength; i++) unknownStateFilters[i] = reader.compactString();
   const transactionStatesLength = reader.compactArrayLength(11);
-  const transactionStates: ListTransactionsResponseTransactionState[] = [];
-  for (let i = 0; i < transactionStatesLength; i++) transactionStates.push(readListTransactionsResponseTransactionState(reader, version));
+  const transactionStates: ListTransactionsResponseTransactionState[] = new Array(transactionStatesLength);
+  for (let i = 0; i < transactionStatesLength; i++) transactionStates[i] = readListTransactionsResponseTransactionState(reader, version);
   reader.skipTags();
   return { throttleTimeMs, errorCode, unknownStateFilters, transactionStates };
 }

@@ -46,8 +46,8 @@ function readMetadataRequestTopic(reader: Reader, version: number): MetadataRequ
 export function readMetadataRequest(reader: Reader, version: number): MetadataRequest {
   const flexible = version >= 9;
   const topicsLength = flexible ? (version >= 1 ? reader.compactNullableArrayLength(2) : reader.compactArrayLength(2)) : version >= 1 ? reader.nullableArrayLength(2) : reader.arrayLength(2);
-  const topics: MetadataRequestTopic[] | null = topicsLength < 0 ? null : [];
-  for (let i = 0; i < topicsLength; i++) topics!.push(readMetadataRequestTopic(reader, version));
+  const topics: MetadataRequestTopic[] | null = topicsLength < 0 ? null : new Array(topicsLength);
+  for (let i = 0; i < topicsLength; i++) topics![i] = readMetadataRequestTopic(reader, version);
   const allowAutoTopicCreation = version >= 4 ? reader.bool() : true;
   const includeClusterAuthorizedOperations = version >= 8 && version <= 10 ? reader.bool() : false;
   const includeTopicAuthorizedOperations = version >= 8 ? reader.bool() : false;
@@ -185,14 +185,14 @@ function readMetadataResponsePartition(reader: Reader, version: number): Metadat
   const leaderId = reader.int32();
   const leaderEpoch = version >= 7 ? reader.int32() : -1;
   const replicaNodesLength = flexible ? reader.compactArrayLength(4) : reader.arrayLength(4);
-  const replicaNodes: number[] = [];
-  for (let i = 0; i < replicaNodesLength; i++) replicaNodes.push(reader.int32());
+  const replicaNodes: number[] = new Array(replicaNodesLength);
+  for (let i = 0; i < replicaNodesLength; i++) replicaNodes[i] = reader.int32();
   const isrNodesLength = flexible ? reader.compactArrayLength(4) : reader.arrayLength(4);
-  const isrNodes: number[] = [];
-  for (let i = 0; i < isrNodesLength; i++) isrNodes.push(reader.int32());
+  const isrNodes: number[] = new Array(isrNodesLength);
+  for (let i = 0; i < isrNodesLength; i++) isrNodes[i] = reader.int32();
   const offlineReplicasLength = version >= 5 ? (flexible ? reader.compactArrayLength(4) : reader.arrayLength(4)) : 0;
-  const offlineReplicas: number[] = [];
-  for (let i = 0; i < offlineReplicasLength; i++) offlineReplicas.push(reader.int32());
+  const offlineReplicas: number[] = new Array(offlineReplicasLength);
+  for (let i = 0; i < offlineReplicasLength; i++) offlineReplicas[i] = reader.int32();
   if (flexible) reader.skipTags();
   return { errorCode, partitionIndex, leaderId, leaderEpoch, replicaNodes, isrNodes, offlineReplicas };
 }
@@ -204,8 +204,8 @@ function readMetadataResponseTopic(reader: Reader, version: number): MetadataRes
   const topicId = version >= 10 ? reader.uuid() : ZERO_UUID;
   const isInternal = version >= 1 ? reader.bool() : false;
   const partitionsLength = flexible ? reader.compactArrayLength(18) : reader.arrayLength(18);
-  const partitions: MetadataResponsePartition[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(readMetadataResponsePartition(reader, version));
+  const partitions: MetadataResponsePartition[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = readMetadataResponsePartition(reader, version);
   const topicAuthorizedOperations = version >= 8 ? reader.int32() : -2147483648;
   if (flexible) reader.skipTags();
   return { errorCode, name, topicId, isInternal, partitions, topicAuthorizedOperations };
@@ -215,13 +215,13 @@ export function readMetadataResponse(reader: Reader, version: number): MetadataR
   const flexible = version >= 9;
   const throttleTimeMs = version >= 3 ? reader.int32() : 0;
   const brokersLength = flexible ? reader.compactArrayLength(10) : reader.arrayLength(10);
-  const brokers: MetadataResponseBroker[] = [];
-  for (let i = 0; i < brokersLength; i++) brokers.push(readMetadataResponseBroker(reader, version));
+  const brokers: MetadataResponseBroker[] = new Array(brokersLength);
+  for (let i = 0; i < brokersLength; i++) brokers[i] = readMetadataResponseBroker(reader, version);
   const clusterId = version >= 2 ? (flexible ? reader.compactNullableString() : reader.nullableString()) : null;
   const controllerId = version >= 1 ? reader.int32() : -1;
   const topicsLength = flexible ? reader.compactArrayLength(8) : reader.arrayLength(8);
-  const topics: MetadataResponseTopic[] = [];
-  for (let i = 0; i < topicsLength; i++) topics.push(readMetadataResponseTopic(reader, version));
+  const topics: MetadataResponseTopic[] = new Array(topicsLength);
+  for (let i = 0; i < topicsLength; i++) topics[i] = readMetadataResponseTopic(reader, version);
   const clusterAuthorizedOperations = version >= 8 && version <= 10 ? reader.int32() : -2147483648;
   const errorCode = version === 13 ? reader.int16() : 0;
   if (flexible) reader.skipTags();

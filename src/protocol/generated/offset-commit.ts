@@ -71,8 +71,8 @@ function readOffsetCommitRequestTopic(reader: Reader, version: number): OffsetCo
   const name = version <= 9 ? (flexible ? reader.compactString() : reader.string()) : '';
   const topicId = version === 10 ? reader.uuid() : ZERO_UUID;
   const partitionsLength = flexible ? reader.compactArrayLength(14) : reader.arrayLength(14);
-  const partitions: OffsetCommitRequestPartition[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(readOffsetCommitRequestPartition(reader, version));
+  const partitions: OffsetCommitRequestPartition[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = readOffsetCommitRequestPartition(reader, version);
   if (flexible) reader.skipTags();
   return { name, topicId, partitions };
 }
@@ -85,8 +85,8 @@ export function readOffsetCommitRequest(reader: Reader, version: number): Offset
   const groupInstanceId = version >= 7 ? (flexible ? reader.compactNullableString() : reader.nullableString()) : null;
   const retentionTimeMs = version <= 4 ? reader.int64() : -1;
   const topicsLength = flexible ? reader.compactArrayLength(3) : reader.arrayLength(3);
-  const topics: OffsetCommitRequestTopic[] = [];
-  for (let i = 0; i < topicsLength; i++) topics.push(readOffsetCommitRequestTopic(reader, version));
+  const topics: OffsetCommitRequestTopic[] = new Array(topicsLength);
+  for (let i = 0; i < topicsLength; i++) topics[i] = readOffsetCommitRequestTopic(reader, version);
   if (flexible) reader.skipTags();
   return { groupId, generationIdOrMemberEpoch, memberId, groupInstanceId, retentionTimeMs, topics };
 }
@@ -191,8 +191,8 @@ function readOffsetCommitResponseTopic(reader: Reader, version: number): OffsetC
   const name = version <= 9 ? (flexible ? reader.compactString() : reader.string()) : '';
   const topicId = version === 10 ? reader.uuid() : ZERO_UUID;
   const partitionsLength = flexible ? reader.compactArrayLength(6) : reader.arrayLength(6);
-  const partitions: OffsetCommitResponsePartition[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(readOffsetCommitResponsePartition(reader, version));
+  const partitions: OffsetCommitResponsePartition[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = readOffsetCommitResponsePartition(reader, version);
   if (flexible) reader.skipTags();
   return { name, topicId, partitions };
 }
@@ -201,8 +201,8 @@ export function readOffsetCommitResponse(reader: Reader, version: number): Offse
   const flexible = version >= 8;
   const throttleTimeMs = version >= 3 ? reader.int32() : 0;
   const topicsLength = flexible ? reader.compactArrayLength(3) : reader.arrayLength(3);
-  const topics: OffsetCommitResponseTopic[] = [];
-  for (let i = 0; i < topicsLength; i++) topics.push(readOffsetCommitResponseTopic(reader, version));
+  const topics: OffsetCommitResponseTopic[] = new Array(topicsLength);
+  for (let i = 0; i < topicsLength; i++) topics[i] = readOffsetCommitResponseTopic(reader, version);
   if (flexible) reader.skipTags();
   return { throttleTimeMs, topics };
 }

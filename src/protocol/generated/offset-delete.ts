@@ -41,16 +41,16 @@ function readOffsetDeleteRequestPartition(reader: Reader, _version: number): Off
 function readOffsetDeleteRequestTopic(reader: Reader, version: number): OffsetDeleteRequestTopic {
   const name = reader.string();
   const partitionsLength = reader.arrayLength(4);
-  const partitions: OffsetDeleteRequestPartition[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(readOffsetDeleteRequestPartition(reader, version));
+  const partitions: OffsetDeleteRequestPartition[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = readOffsetDeleteRequestPartition(reader, version);
   return { name, partitions };
 }
 
 export function readOffsetDeleteRequest(reader: Reader, version: number): OffsetDeleteRequest {
   const groupId = reader.string();
   const topicsLength = reader.arrayLength(6);
-  const topics: OffsetDeleteRequestTopic[] = [];
-  for (let i = 0; i < topicsLength; i++) topics.push(readOffsetDeleteRequestTopic(reader, version));
+  const topics: OffsetDeleteRequestTopic[] = new Array(topicsLength);
+  for (let i = 0; i < topicsLength; i++) topics[i] = readOffsetDeleteRequestTopic(reader, version);
   return { groupId, topics };
 }
 
@@ -114,8 +114,8 @@ function readOffsetDeleteResponsePartition(reader: Reader, _version: number): Of
 function readOffsetDeleteResponseTopic(reader: Reader, version: number): OffsetDeleteResponseTopic {
   const name = reader.string();
   const partitionsLength = reader.arrayLength(6);
-  const partitions: OffsetDeleteResponsePartition[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(readOffsetDeleteResponsePartition(reader, version));
+  const partitions: OffsetDeleteResponsePartition[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = readOffsetDeleteResponsePartition(reader, version);
   return { name, partitions };
 }
 
@@ -123,8 +123,8 @@ export function readOffsetDeleteResponse(reader: Reader, version: number): Offse
   const errorCode = reader.int16();
   const throttleTimeMs = reader.int32();
   const topicsLength = reader.arrayLength(6);
-  const topics: OffsetDeleteResponseTopic[] = [];
-  for (let i = 0; i < topicsLength; i++) topics.push(readOffsetDeleteResponseTopic(reader, version));
+  const topics: OffsetDeleteResponseTopic[] = new Array(topicsLength);
+  for (let i = 0; i < topicsLength; i++) topics[i] = readOffsetDeleteResponseTopic(reader, version);
   return { errorCode, throttleTimeMs, topics };
 }
 

@@ -69,8 +69,8 @@ function readOffsetFetchRequestTopic(reader: Reader, version: number): OffsetFet
   const flexible = version >= 6;
   const name = flexible ? reader.compactString() : reader.string();
   const partitionIndexesLength = flexible ? reader.compactArrayLength(4) : reader.arrayLength(4);
-  const partitionIndexes: number[] = [];
-  for (let i = 0; i < partitionIndexesLength; i++) partitionIndexes.push(reader.int32());
+  const partitionIndexes: number[] = new Array(partitionIndexesLength);
+  for (let i = 0; i < partitionIndexesLength; i++) partitionIndexes[i] = reader.int32();
   if (flexible) reader.skipTags();
   return { name, partitionIndexes };
 }
@@ -79,8 +79,8 @@ function readOffsetFetchRequestTopics(reader: Reader, version: number): OffsetFe
   const name = version <= 9 ? reader.compactString() : '';
   const topicId = version === 10 ? reader.uuid() : ZERO_UUID;
   const partitionIndexesLength = reader.compactArrayLength(4);
-  const partitionIndexes: number[] = [];
-  for (let i = 0; i < partitionIndexesLength; i++) partitionIndexes.push(reader.int32());
+  const partitionIndexes: number[] = new Array(partitionIndexesLength);
+  for (let i = 0; i < partitionIndexesLength; i++) partitionIndexes[i] = reader.int32();
   reader.skipTags();
   return { name, topicId, partitionIndexes };
 }
@@ -90,8 +90,8 @@ function readOffsetFetchRequestGroup(reader: Reader, version: number): OffsetFet
   const memberId = version >= 9 ? reader.compactNullableString() : null;
   const memberEpoch = version >= 9 ? reader.int32() : -1;
   const topicsLength = reader.compactNullableArrayLength(3);
-  const topics: OffsetFetchRequestTopics[] | null = topicsLength < 0 ? null : [];
-  for (let i = 0; i < topicsLength; i++) topics!.push(readOffsetFetchRequestTopics(reader, version));
+  const topics: OffsetFetchRequestTopics[] | null = topicsLength < 0 ? null : new Array(topicsLength);
+  for (let i = 0; i < topicsLength; i++) topics![i] = readOffsetFetchRequestTopics(reader, version);
   reader.skipTags();
   return { groupId, memberId, memberEpoch, topics };
 }
@@ -100,11 +100,11 @@ export function readOffsetFetchRequest(reader: Reader, version: number): OffsetF
   const flexible = version >= 6;
   const groupId = version <= 7 ? (flexible ? reader.compactString() : reader.string()) : '';
   const topicsLength = version <= 7 ? (flexible ? (version >= 2 ? reader.compactNullableArrayLength(3) : reader.compactArrayLength(3)) : version >= 2 ? reader.nullableArrayLength(3) : reader.arrayLength(3)) : 0;
-  const topics: OffsetFetchRequestTopic[] | null = topicsLength < 0 ? null : [];
-  for (let i = 0; i < topicsLength; i++) topics!.push(readOffsetFetchRequestTopic(reader, version));
+  const topics: OffsetFetchRequestTopic[] | null = topicsLength < 0 ? null : new Array(topicsLength);
+  for (let i = 0; i < topicsLength; i++) topics![i] = readOffsetFetchRequestTopic(reader, version);
   const groupsLength = version >= 8 ? reader.compactArrayLength(3) : 0;
-  const groups: OffsetFetchRequestGroup[] = [];
-  for (let i = 0; i < groupsLength; i++) groups.push(readOffsetFetchRequestGroup(reader, version));
+  const groups: OffsetFetchRequestGroup[] = new Array(groupsLength);
+  for (let i = 0; i < groupsLength; i++) groups[i] = readOffsetFetchRequestGroup(reader, version);
   const requireStable = version >= 7 ? reader.bool() : false;
   if (flexible) reader.skipTags();
   return { groupId, topics, groups, requireStable };
@@ -275,8 +275,8 @@ function readOffsetFetchResponseTopic(reader: Reader, version: number): OffsetFe
   const flexible = version >= 6;
   const name = flexible ? reader.compactString() : reader.string();
   const partitionsLength = flexible ? reader.compactArrayLength(16) : reader.arrayLength(16);
-  const partitions: OffsetFetchResponsePartition[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(readOffsetFetchResponsePartition(reader, version));
+  const partitions: OffsetFetchResponsePartition[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = readOffsetFetchResponsePartition(reader, version);
   if (flexible) reader.skipTags();
   return { name, partitions };
 }
@@ -295,8 +295,8 @@ function readOffsetFetchResponseTopics(reader: Reader, version: number): OffsetF
   const name = version <= 9 ? reader.compactString() : '';
   const topicId = version === 10 ? reader.uuid() : ZERO_UUID;
   const partitionsLength = reader.compactArrayLength(20);
-  const partitions: OffsetFetchResponsePartitions[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(readOffsetFetchResponsePartitions(reader, version));
+  const partitions: OffsetFetchResponsePartitions[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = readOffsetFetchResponsePartitions(reader, version);
   reader.skipTags();
   return { name, topicId, partitions };
 }
@@ -304,8 +304,8 @@ function readOffsetFetchResponseTopics(reader: Reader, version: number): OffsetF
 function readOffsetFetchResponseGroup(reader: Reader, version: number): OffsetFetchResponseGroup {
   const groupId = reader.compactString();
   const topicsLength = reader.compactArrayLength(3);
-  const topics: OffsetFetchResponseTopics[] = [];
-  for (let i = 0; i < topicsLength; i++) topics.push(readOffsetFetchResponseTopics(reader, version));
+  const topics: OffsetFetchResponseTopics[] = new Array(topicsLength);
+  for (let i = 0; i < topicsLength; i++) topics[i] = readOffsetFetchResponseTopics(reader, version);
   const errorCode = reader.int16();
   reader.skipTags();
   return { groupId, topics, errorCode };
@@ -315,12 +315,12 @@ export function readOffsetFetchResponse(reader: Reader, version: number): Offset
   const flexible = version >= 6;
   const throttleTimeMs = version >= 3 ? reader.int32() : 0;
   const topicsLength = version <= 7 ? (flexible ? reader.compactArrayLength(3) : reader.arrayLength(3)) : 0;
-  const topics: OffsetFetchResponseTopic[] = [];
-  for (let i = 0; i < topicsLength; i++) topics.push(readOffsetFetchResponseTopic(reader, version));
+  const topics: OffsetFetchResponseTopic[] = new Array(topicsLength);
+  for (let i = 0; i < topicsLength; i++) topics[i] = readOffsetFetchResponseTopic(reader, version);
   const errorCode = version >= 2 && version <= 7 ? reader.int16() : 0;
   const groupsLength = version >= 8 ? reader.compactArrayLength(5) : 0;
-  const groups: OffsetFetchResponseGroup[] = [];
-  for (let i = 0; i < groupsLength; i++) groups.push(readOffsetFetchResponseGroup(reader, version));
+  const groups: OffsetFetchResponseGroup[] = new Array(groupsLength);
+  for (let i = 0; i < groupsLength; i++) groups[i] = readOffsetFetchResponseGroup(reader, version);
   if (flexible) reader.skipTags();
   return { throttleTimeMs, topics, errorCode, groups };
 }

@@ -51,8 +51,8 @@ function readOffsetForLeaderEpochRequestOffsetForLeaderTopic(reader: Reader, ver
   const flexible = version === 4;
   const topic = flexible ? reader.compactString() : reader.string();
   const partitionsLength = flexible ? reader.compactArrayLength(12) : reader.arrayLength(12);
-  const partitions: OffsetForLeaderEpochRequestOffsetForLeaderPartition[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(readOffsetForLeaderEpochRequestOffsetForLeaderPartition(reader, version));
+  const partitions: OffsetForLeaderEpochRequestOffsetForLeaderPartition[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = readOffsetForLeaderEpochRequestOffsetForLeaderPartition(reader, version);
   if (flexible) reader.skipTags();
   return { topic, partitions };
 }
@@ -61,8 +61,8 @@ export function readOffsetForLeaderEpochRequest(reader: Reader, version: number)
   const flexible = version === 4;
   const replicaId = version >= 3 ? reader.int32() : -2;
   const topicsLength = flexible ? reader.compactArrayLength(3) : reader.arrayLength(3);
-  const topics: OffsetForLeaderEpochRequestOffsetForLeaderTopic[] = [];
-  for (let i = 0; i < topicsLength; i++) topics.push(readOffsetForLeaderEpochRequestOffsetForLeaderTopic(reader, version));
+  const topics: OffsetForLeaderEpochRequestOffsetForLeaderTopic[] = new Array(topicsLength);
+  for (let i = 0; i < topicsLength; i++) topics[i] = readOffsetForLeaderEpochRequestOffsetForLeaderTopic(reader, version);
   if (flexible) reader.skipTags();
   return { replicaId, topics };
 }
@@ -147,8 +147,8 @@ function readOffsetForLeaderEpochResponseOffsetForLeaderTopicResult(reader: Read
   const flexible = version === 4;
   const topic = flexible ? reader.compactString() : reader.string();
   const partitionsLength = flexible ? reader.compactArrayLength(18) : reader.arrayLength(18);
-  const partitions: OffsetForLeaderEpochResponseEpochEndOffset[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(readOffsetForLeaderEpochResponseEpochEndOffset(reader, version));
+  const partitions: OffsetForLeaderEpochResponseEpochEndOffset[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = readOffsetForLeaderEpochResponseEpochEndOffset(reader, version);
   if (flexible) reader.skipTags();
   return { topic, partitions };
 }
@@ -157,8 +157,8 @@ export function readOffsetForLeaderEpochResponse(reader: Reader, version: number
   const flexible = version === 4;
   const throttleTimeMs = reader.int32();
   const topicsLength = flexible ? reader.compactArrayLength(3) : reader.arrayLength(3);
-  const topics: OffsetForLeaderEpochResponseOffsetForLeaderTopicResult[] = [];
-  for (let i = 0; i < topicsLength; i++) topics.push(readOffsetForLeaderEpochResponseOffsetForLeaderTopicResult(reader, version));
+  const topics: OffsetForLeaderEpochResponseOffsetForLeaderTopicResult[] = new Array(topicsLength);
+  for (let i = 0; i < topicsLength; i++) topics[i] = readOffsetForLeaderEpochResponseOffsetForLeaderTopicResult(reader, version);
   if (flexible) reader.skipTags();
   return { throttleTimeMs, topics };
 }

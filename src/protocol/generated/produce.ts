@@ -57,8 +57,8 @@ function readProduceRequestTopicProduceData(reader: Reader, version: number): Pr
   const name = version <= 12 ? (flexible ? reader.compactString() : reader.string()) : '';
   const topicId = version === 13 ? reader.uuid() : ZERO_UUID;
   const partitionDataLength = flexible ? reader.compactArrayLength(6) : reader.arrayLength(6);
-  const partitionData: ProduceRequestPartitionProduceData[] = [];
-  for (let i = 0; i < partitionDataLength; i++) partitionData.push(readProduceRequestPartitionProduceData(reader, version));
+  const partitionData: ProduceRequestPartitionProduceData[] = new Array(partitionDataLength);
+  for (let i = 0; i < partitionDataLength; i++) partitionData[i] = readProduceRequestPartitionProduceData(reader, version);
   if (flexible) reader.skipTags();
   return { name, topicId, partitionData };
 }
@@ -69,8 +69,8 @@ export function readProduceRequest(reader: Reader, version: number): ProduceRequ
   const acks = reader.int16();
   const timeoutMs = reader.int32();
   const topicDataLength = flexible ? reader.compactArrayLength(3) : reader.arrayLength(3);
-  const topicData: ProduceRequestTopicProduceData[] = [];
-  for (let i = 0; i < topicDataLength; i++) topicData.push(readProduceRequestTopicProduceData(reader, version));
+  const topicData: ProduceRequestTopicProduceData[] = new Array(topicDataLength);
+  for (let i = 0; i < topicDataLength; i++) topicData[i] = readProduceRequestTopicProduceData(reader, version);
   if (flexible) reader.skipTags();
   return { transactionalId, acks, timeoutMs, topicData };
 }
@@ -230,8 +230,8 @@ function readProduceResponsePartitionProduceResponse(reader: Reader, version: nu
   const logAppendTimeMs = reader.int64();
   const logStartOffset = version >= 5 ? reader.int64() : -1;
   const recordErrorsLength = version >= 8 ? (flexible ? reader.compactArrayLength(6) : reader.arrayLength(6)) : 0;
-  const recordErrors: ProduceResponseBatchIndexAndErrorMessage[] = [];
-  for (let i = 0; i < recordErrorsLength; i++) recordErrors.push(readProduceResponseBatchIndexAndErrorMessage(reader, version));
+  const recordErrors: ProduceResponseBatchIndexAndErrorMessage[] = new Array(recordErrorsLength);
+  for (let i = 0; i < recordErrorsLength; i++) recordErrors[i] = readProduceResponseBatchIndexAndErrorMessage(reader, version);
   const errorMessage = version >= 8 ? (flexible ? reader.compactNullableString() : reader.nullableString()) : null;
   let currentLeader: ProduceResponseLeaderIdAndEpoch = defaultProduceResponseLeaderIdAndEpoch;
   if (flexible) {
@@ -259,8 +259,8 @@ function readProduceResponseTopicProduceResponse(reader: Reader, version: number
   const name = version <= 12 ? (flexible ? reader.compactString() : reader.string()) : '';
   const topicId = version === 13 ? reader.uuid() : ZERO_UUID;
   const partitionResponsesLength = flexible ? reader.compactArrayLength(22) : reader.arrayLength(22);
-  const partitionResponses: ProduceResponsePartitionProduceResponse[] = [];
-  for (let i = 0; i < partitionResponsesLength; i++) partitionResponses.push(readProduceResponsePartitionProduceResponse(reader, version));
+  const partitionResponses: ProduceResponsePartitionProduceResponse[] = new Array(partitionResponsesLength);
+  for (let i = 0; i < partitionResponsesLength; i++) partitionResponses[i] = readProduceResponsePartitionProduceResponse(reader, version);
   if (flexible) reader.skipTags();
   return { name, topicId, partitionResponses };
 }
@@ -277,8 +277,8 @@ function readProduceResponseNodeEndpoint(reader: Reader, _version: number): Prod
 export function readProduceResponse(reader: Reader, version: number): ProduceResponse {
   const flexible = version >= 9;
   const responsesLength = flexible ? reader.compactArrayLength(3) : reader.arrayLength(3);
-  const responses: ProduceResponseTopicProduceResponse[] = [];
-  for (let i = 0; i < responsesLength; i++) responses.push(readProduceResponseTopicProduceResponse(reader, version));
+  const responses: ProduceResponseTopicProduceResponse[] = new Array(responsesLength);
+  for (let i = 0; i < responsesLength; i++) responses[i] = readProduceResponseTopicProduceResponse(reader, version);
   const throttleTimeMs = reader.int32();
   let nodeEndpoints: ProduceResponseNodeEndpoint[] = [];
   if (flexible) {
@@ -289,8 +289,8 @@ export function readProduceResponse(reader: Reader, version: number): ProduceRes
         case 0: {
           if (version >= 10) {
             const nodeEndpointsLength = reader.compactArrayLength(11);
-            nodeEndpoints = [];
-            for (let i = 0; i < nodeEndpointsLength; i++) nodeEndpoints.push(readProduceResponseNodeEndpoint(reader, version));
+            nodeEndpoints = new Array(nodeEndpointsLength);
+            for (let i = 0; i < nodeEndpointsLength; i++) nodeEndpoints[i] = readProduceResponseNodeEndpoint(reader, version);
           } else reader.skipTo(end);
           break;
         }

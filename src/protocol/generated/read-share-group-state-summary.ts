@@ -45,8 +45,8 @@ function readReadShareGroupStateSummaryRequestPartitionData(reader: Reader, _ver
 function readReadShareGroupStateSummaryRequestReadStateSummaryData(reader: Reader, version: number): ReadShareGroupStateSummaryRequestReadStateSummaryData {
   const topicId = reader.uuid();
   const partitionsLength = reader.compactArrayLength(9);
-  const partitions: ReadShareGroupStateSummaryRequestPartitionData[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(readReadShareGroupStateSummaryRequestPartitionData(reader, version));
+  const partitions: ReadShareGroupStateSummaryRequestPartitionData[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = readReadShareGroupStateSummaryRequestPartitionData(reader, version);
   reader.skipTags();
   return { topicId, partitions };
 }
@@ -54,8 +54,8 @@ function readReadShareGroupStateSummaryRequestReadStateSummaryData(reader: Reade
 export function readReadShareGroupStateSummaryRequest(reader: Reader, version: number): ReadShareGroupStateSummaryRequest {
   const groupId = reader.compactString();
   const topicsLength = reader.compactArrayLength(18);
-  const topics: ReadShareGroupStateSummaryRequestReadStateSummaryData[] = [];
-  for (let i = 0; i < topicsLength; i++) topics.push(readReadShareGroupStateSummaryRequestReadStateSummaryData(reader, version));
+  const topics: ReadShareGroupStateSummaryRequestReadStateSummaryData[] = new Array(topicsLength);
+  for (let i = 0; i < topicsLength; i++) topics[i] = readReadShareGroupStateSummaryRequestReadStateSummaryData(reader, version);
   reader.skipTags();
   return { groupId, topics };
 }
@@ -137,16 +137,16 @@ function readReadShareGroupStateSummaryResponsePartitionResult(reader: Reader, v
 function readReadShareGroupStateSummaryResponseReadStateSummaryResult(reader: Reader, version: number): ReadShareGroupStateSummaryResponseReadStateSummaryResult {
   const topicId = reader.uuid();
   const partitionsLength = reader.compactArrayLength(24);
-  const partitions: ReadShareGroupStateSummaryResponsePartitionResult[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(readReadShareGroupStateSummaryResponsePartitionResult(reader, version));
+  const partitions: ReadShareGroupStateSummaryResponsePartitionResult[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = readReadShareGroupStateSummaryResponsePartitionResult(reader, version);
   reader.skipTags();
   return { topicId, partitions };
 }
 
 export function readReadShareGroupStateSummaryResponse(reader: Reader, version: number): ReadShareGroupStateSummaryResponse {
   const resultsLength = reader.compactArrayLength(18);
-  const results: ReadShareGroupStateSummaryResponseReadStateSummaryResult[] = [];
-  for (let i = 0; i < resultsLength; i++) results.push(readReadShareGroupStateSummaryResponseReadStateSummaryResult(reader, version));
+  const results: ReadShareGroupStateSummaryResponseReadStateSummaryResult[] = new Array(resultsLength);
+  for (let i = 0; i < resultsLength; i++) results[i] = readReadShareGroupStateSummaryResponseReadStateSummaryResult(reader, version);
   reader.skipTags();
   return { results };
 }

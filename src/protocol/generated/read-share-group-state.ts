@@ -45,8 +45,8 @@ function readReadShareGroupStateRequestPartitionData(reader: Reader, _version: n
 function readReadShareGroupStateRequestReadStateData(reader: Reader, version: number): ReadShareGroupStateRequestReadStateData {
   const topicId = reader.uuid();
   const partitionsLength = reader.compactArrayLength(9);
-  const partitions: ReadShareGroupStateRequestPartitionData[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(readReadShareGroupStateRequestPartitionData(reader, version));
+  const partitions: ReadShareGroupStateRequestPartitionData[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = readReadShareGroupStateRequestPartitionData(reader, version);
   reader.skipTags();
   return { topicId, partitions };
 }
@@ -54,8 +54,8 @@ function readReadShareGroupStateRequestReadStateData(reader: Reader, version: nu
 export function readReadShareGroupStateRequest(reader: Reader, version: number): ReadShareGroupStateRequest {
   const groupId = reader.compactString();
   const topicsLength = reader.compactArrayLength(18);
-  const topics: ReadShareGroupStateRequestReadStateData[] = [];
-  for (let i = 0; i < topicsLength; i++) topics.push(readReadShareGroupStateRequestReadStateData(reader, version));
+  const topics: ReadShareGroupStateRequestReadStateData[] = new Array(topicsLength);
+  for (let i = 0; i < topicsLength; i++) topics[i] = readReadShareGroupStateRequestReadStateData(reader, version);
   reader.skipTags();
   return { groupId, topics };
 }
@@ -149,8 +149,8 @@ function readReadShareGroupStateResponsePartitionResult(reader: Reader, version:
   const stateEpoch = reader.int32();
   const startOffset = reader.int64();
   const stateBatchesLength = reader.compactArrayLength(20);
-  const stateBatches: ReadShareGroupStateResponseStateBatch[] = [];
-  for (let i = 0; i < stateBatchesLength; i++) stateBatches.push(readReadShareGroupStateResponseStateBatch(reader, version));
+  const stateBatches: ReadShareGroupStateResponseStateBatch[] = new Array(stateBatchesLength);
+  for (let i = 0; i < stateBatchesLength; i++) stateBatches[i] = readReadShareGroupStateResponseStateBatch(reader, version);
   reader.skipTags();
   return { partition, errorCode, errorMessage, stateEpoch, startOffset, stateBatches };
 }
@@ -158,16 +158,16 @@ function readReadShareGroupStateResponsePartitionResult(reader: Reader, version:
 function readReadShareGroupStateResponseReadStateResult(reader: Reader, version: number): ReadShareGroupStateResponseReadStateResult {
   const topicId = reader.uuid();
   const partitionsLength = reader.compactArrayLength(21);
-  const partitions: ReadShareGroupStateResponsePartitionResult[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(readReadShareGroupStateResponsePartitionResult(reader, version));
+  const partitions: ReadShareGroupStateResponsePartitionResult[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = readReadShareGroupStateResponsePartitionResult(reader, version);
   reader.skipTags();
   return { topicId, partitions };
 }
 
 export function readReadShareGroupStateResponse(reader: Reader, version: number): ReadShareGroupStateResponse {
   const resultsLength = reader.compactArrayLength(18);
-  const results: ReadShareGroupStateResponseReadStateResult[] = [];
-  for (let i = 0; i < resultsLength; i++) results.push(readReadShareGroupStateResponseReadStateResult(reader, version));
+  const results: ReadShareGroupStateResponseReadStateResult[] = new Array(resultsLength);
+  for (let i = 0; i < resultsLength; i++) results[i] = readReadShareGroupStateResponseReadStateResult(reader, version);
   reader.skipTags();
   return { results };
 }

@@ -36,8 +36,8 @@ export interface SaslHandshakeResponseInput {
 export function readSaslHandshakeResponse(reader: Reader, _version: number): SaslHandshakeResponse {
   const errorCode = reader.int16();
   const mechanismsLength = reader.arrayLength(2);
-  const mechanisms: string[] = [];
-  for (let i = 0; i < mechanismsLength; i++) mechanisms.push(reader.string());
+  const mechanisms: string[] = new Array(mechanismsLength);
+  for (let i = 0; i < mechanismsLength; i++) mechanisms[i] = reader.string();
   return { errorCode, mechanisms };
 }
 

@@ -59,8 +59,8 @@ function readShareAcknowledgeRequestAcknowledgementBatch(reader: Reader, _versio
   const firstOffset = reader.int64();
   const lastOffset = reader.int64();
   const acknowledgeTypesLength = reader.compactArrayLength(1);
-  const acknowledgeTypes: number[] = [];
-  for (let i = 0; i < acknowledgeTypesLength; i++) acknowledgeTypes.push(reader.int8());
+  const acknowledgeTypes: number[] = new Array(acknowledgeTypesLength);
+  for (let i = 0; i < acknowledgeTypesLength; i++) acknowledgeTypes[i] = reader.int8();
   reader.skipTags();
   return { firstOffset, lastOffset, acknowledgeTypes };
 }
@@ -68,8 +68,8 @@ function readShareAcknowledgeRequestAcknowledgementBatch(reader: Reader, _versio
 function readShareAcknowledgeRequestAcknowledgePartition(reader: Reader, version: number): ShareAcknowledgeRequestAcknowledgePartition {
   const partitionIndex = reader.int32();
   const acknowledgementBatchesLength = reader.compactArrayLength(18);
-  const acknowledgementBatches: ShareAcknowledgeRequestAcknowledgementBatch[] = [];
-  for (let i = 0; i < acknowledgementBatchesLength; i++) acknowledgementBatches.push(readShareAcknowledgeRequestAcknowledgementBatch(reader, version));
+  const acknowledgementBatches: ShareAcknowledgeRequestAcknowledgementBatch[] = new Array(acknowledgementBatchesLength);
+  for (let i = 0; i < acknowledgementBatchesLength; i++) acknowledgementBatches[i] = readShareAcknowledgeRequestAcknowledgementBatch(reader, version);
   reader.skipTags();
   return { partitionIndex, acknowledgementBatches };
 }
@@ -77,8 +77,8 @@ function readShareAcknowledgeRequestAcknowledgePartition(reader: Reader, version
 function readShareAcknowledgeRequestAcknowledgeTopic(reader: Reader, version: number): ShareAcknowledgeRequestAcknowledgeTopic {
   const topicId = reader.uuid();
   const partitionsLength = reader.compactArrayLength(6);
-  const partitions: ShareAcknowledgeRequestAcknowledgePartition[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(readShareAcknowledgeRequestAcknowledgePartition(reader, version));
+  const partitions: ShareAcknowledgeRequestAcknowledgePartition[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = readShareAcknowledgeRequestAcknowledgePartition(reader, version);
   reader.skipTags();
   return { topicId, partitions };
 }
@@ -89,8 +89,8 @@ export function readShareAcknowledgeRequest(reader: Reader, version: number): Sh
   const shareSessionEpoch = reader.int32();
   const isRenewAck = version === 2 ? reader.bool() : false;
   const topicsLength = reader.compactArrayLength(18);
-  const topics: ShareAcknowledgeRequestAcknowledgeTopic[] = [];
-  for (let i = 0; i < topicsLength; i++) topics.push(readShareAcknowledgeRequestAcknowledgeTopic(reader, version));
+  const topics: ShareAcknowledgeRequestAcknowledgeTopic[] = new Array(topicsLength);
+  for (let i = 0; i < topicsLength; i++) topics[i] = readShareAcknowledgeRequestAcknowledgeTopic(reader, version);
   reader.skipTags();
   return { groupId, memberId, shareSessionEpoch, isRenewAck, topics };
 }
@@ -220,8 +220,8 @@ function readShareAcknowledgeResponsePartitionData(reader: Reader, version: numb
 function readShareAcknowledgeResponseShareAcknowledgeTopicResponse(reader: Reader, version: number): ShareAcknowledgeResponseShareAcknowledgeTopicResponse {
   const topicId = reader.uuid();
   const partitionsLength = reader.compactArrayLength(17);
-  const partitions: ShareAcknowledgeResponsePartitionData[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(readShareAcknowledgeResponsePartitionData(reader, version));
+  const partitions: ShareAcknowledgeResponsePartitionData[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = readShareAcknowledgeResponsePartitionData(reader, version);
   reader.skipTags();
   return { topicId, partitions };
 }
@@ -241,11 +241,11 @@ export function readShareAcknowledgeResponse(reader: Reader, version: number): S
   const errorMessage = reader.compactNullableString();
   const acquisitionLockTimeoutMs = version === 2 ? reader.int32() : 0;
   const responsesLength = reader.compactArrayLength(18);
-  const responses: ShareAcknowledgeResponseShareAcknowledgeTopicResponse[] = [];
-  for (let i = 0; i < responsesLength; i++) responses.push(readShareAcknowledgeResponseShareAcknowledgeTopicResponse(reader, version));
+  const responses: ShareAcknowledgeResponseShareAcknowledgeTopicResponse[] = new Array(responsesLength);
+  for (let i = 0; i < responsesLength; i++) responses[i] = readShareAcknowledgeResponseShareAcknowledgeTopicResponse(reader, version);
   const nodeEndpointsLength = reader.compactArrayLength(11);
-  const nodeEndpoints: ShareAcknowledgeResponseNodeEndpoint[] = [];
-  for (let i = 0; i < nodeEndpointsLength; i++) nodeEndpoints.push(readShareAcknowledgeResponseNodeEndpoint(reader, version));
+  const nodeEndpoints: ShareAcknowledgeResponseNodeEndpoint[] = new Array(nodeEndpointsLength);
+  for (let i = 0; i < nodeEndpointsLength; i++) nodeEndpoints[i] = readShareAcknowledgeResponseNodeEndpoint(reader, version);
   reader.skipTags();
   return { throttleTimeMs, errorCode, errorMessage, acquisitionLockTimeoutMs, responses, nodeEndpoints };
 }

@@ -84,8 +84,8 @@ function readShareFetchRequestAcknowledgementBatch(reader: Reader, _version: num
   const firstOffset = reader.int64();
   const lastOffset = reader.int64();
   const acknowledgeTypesLength = reader.compactArrayLength(1);
-  const acknowledgeTypes: number[] = [];
-  for (let i = 0; i < acknowledgeTypesLength; i++) acknowledgeTypes.push(reader.int8());
+  const acknowledgeTypes: number[] = new Array(acknowledgeTypesLength);
+  for (let i = 0; i < acknowledgeTypesLength; i++) acknowledgeTypes[i] = reader.int8();
   reader.skipTags();
   return { firstOffset, lastOffset, acknowledgeTypes };
 }
@@ -93,8 +93,8 @@ function readShareFetchRequestAcknowledgementBatch(reader: Reader, _version: num
 function readShareFetchRequestFetchPartition(reader: Reader, version: number): ShareFetchRequestFetchPartition {
   const partitionIndex = reader.int32();
   const acknowledgementBatchesLength = reader.compactArrayLength(18);
-  const acknowledgementBatches: ShareFetchRequestAcknowledgementBatch[] = [];
-  for (let i = 0; i < acknowledgementBatchesLength; i++) acknowledgementBatches.push(readShareFetchRequestAcknowledgementBatch(reader, version));
+  const acknowledgementBatches: ShareFetchRequestAcknowledgementBatch[] = new Array(acknowledgementBatchesLength);
+  for (let i = 0; i < acknowledgementBatchesLength; i++) acknowledgementBatches[i] = readShareFetchRequestAcknowledgementBatch(reader, version);
   reader.skipTags();
   return { partitionIndex, acknowledgementBatches };
 }
@@ -102,8 +102,8 @@ function readShareFetchRequestFetchPartition(reader: Reader, version: number): S
 function readShareFetchRequestFetchTopic(reader: Reader, version: number): ShareFetchRequestFetchTopic {
   const topicId = reader.uuid();
   const partitionsLength = reader.compactArrayLength(6);
-  const partitions: ShareFetchRequestFetchPartition[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(readShareFetchRequestFetchPartition(reader, version));
+  const partitions: ShareFetchRequestFetchPartition[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = readShareFetchRequestFetchPartition(reader, version);
   reader.skipTags();
   return { topicId, partitions };
 }
@@ -111,8 +111,8 @@ function readShareFetchRequestFetchTopic(reader: Reader, version: number): Share
 function readShareFetchRequestForgottenTopic(reader: Reader, _version: number): ShareFetchRequestForgottenTopic {
   const topicId = reader.uuid();
   const partitionsLength = reader.compactArrayLength(4);
-  const partitions: number[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(reader.int32());
+  const partitions: number[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = reader.int32();
   reader.skipTags();
   return { topicId, partitions };
 }
@@ -129,11 +129,11 @@ export function readShareFetchRequest(reader: Reader, version: number): ShareFet
   const shareAcquireMode = version === 2 ? reader.int8() : 0;
   const isRenewAck = version === 2 ? reader.bool() : false;
   const topicsLength = reader.compactArrayLength(18);
-  const topics: ShareFetchRequestFetchTopic[] = [];
-  for (let i = 0; i < topicsLength; i++) topics.push(readShareFetchRequestFetchTopic(reader, version));
+  const topics: ShareFetchRequestFetchTopic[] = new Array(topicsLength);
+  for (let i = 0; i < topicsLength; i++) topics[i] = readShareFetchRequestFetchTopic(reader, version);
   const forgottenTopicsDataLength = reader.compactArrayLength(18);
-  const forgottenTopicsData: ShareFetchRequestForgottenTopic[] = [];
-  for (let i = 0; i < forgottenTopicsDataLength; i++) forgottenTopicsData.push(readShareFetchRequestForgottenTopic(reader, version));
+  const forgottenTopicsData: ShareFetchRequestForgottenTopic[] = new Array(forgottenTopicsDataLength);
+  for (let i = 0; i < forgottenTopicsDataLength; i++) forgottenTopicsData[i] = readShareFetchRequestForgottenTopic(reader, version);
   reader.skipTags();
   return { groupId, memberId, shareSessionEpoch, maxWaitMs, minBytes, maxBytes, maxRecords, batchSize, shareAcquireMode, isRenewAck, topics, forgottenTopicsData };
 }
@@ -306,8 +306,8 @@ function readShareFetchResponsePartitionData(reader: Reader, version: number): S
   const currentLeader = readShareFetchResponseLeaderIdAndEpoch(reader, version);
   const records = reader.compactBytes();
   const acquiredRecordsLength = reader.compactArrayLength(19);
-  const acquiredRecords: ShareFetchResponseAcquiredRecords[] = [];
-  for (let i = 0; i < acquiredRecordsLength; i++) acquiredRecords.push(readShareFetchResponseAcquiredRecords(reader, version));
+  const acquiredRecords: ShareFetchResponseAcquiredRecords[] = new Array(acquiredRecordsLength);
+  for (let i = 0; i < acquiredRecordsLength; i++) acquiredRecords[i] = readShareFetchResponseAcquiredRecords(reader, version);
   reader.skipTags();
   return { partitionIndex, errorCode, errorMessage, acknowledgeErrorCode, acknowledgeErrorMessage, currentLeader, records, acquiredRecords };
 }
@@ -315,8 +315,8 @@ function readShareFetchResponsePartitionData(reader: Reader, version: number): S
 function readShareFetchResponseShareFetchableTopicResponse(reader: Reader, version: number): ShareFetchResponseShareFetchableTopicResponse {
   const topicId = reader.uuid();
   const partitionsLength = reader.compactArrayLength(22);
-  const partitions: ShareFetchResponsePartitionData[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(readShareFetchResponsePartitionData(reader, version));
+  const partitions: ShareFetchResponsePartitionData[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = readShareFetchResponsePartitionData(reader, version);
   reader.skipTags();
   return { topicId, partitions };
 }
@@ -336,11 +336,11 @@ export function readShareFetchResponse(reader: Reader, version: number): ShareFe
   const errorMessage = reader.compactNullableString();
   const acquisitionLockTimeoutMs = reader.int32();
   const responsesLength = reader.compactArrayLength(18);
-  const responses: ShareFetchResponseShareFetchableTopicResponse[] = [];
-  for (let i = 0; i < responsesLength; i++) responses.push(readShareFetchResponseShareFetchableTopicResponse(reader, version));
+  const responses: ShareFetchResponseShareFetchableTopicResponse[] = new Array(responsesLength);
+  for (let i = 0; i < responsesLength; i++) responses[i] = readShareFetchResponseShareFetchableTopicResponse(reader, version);
   const nodeEndpointsLength = reader.compactArrayLength(11);
-  const nodeEndpoints: ShareFetchResponseNodeEndpoint[] = [];
-  for (let i = 0; i < nodeEndpointsLength; i++) nodeEndpoints.push(readShareFetchResponseNodeEndpoint(reader, version));
+  const nodeEndpoints: ShareFetchResponseNodeEndpoint[] = new Array(nodeEndpointsLength);
+  for (let i = 0; i < nodeEndpointsLength; i++) nodeEndpoints[i] = readShareFetchResponseNodeEndpoint(reader, version);
   reader.skipTags();
   return { throttleTimeMs, errorCode, errorMessage, acquisitionLockTimeoutMs, responses, nodeEndpoints };
 }

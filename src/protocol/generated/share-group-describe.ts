@@ -17,8 +17,8 @@ export interface ShareGroupDescribeRequestInput {
 
 export function readShareGroupDescribeRequest(reader: Reader, _version: number): ShareGroupDescribeRequest {
   const groupIdsLength = reader.compactArrayLength(1);
-  const groupIds: string[] = [];
-  for (let i = 0; i < groupIdsLength; i++) groupIds.push(reader.compactString());
+  const groupIds: string[] = new Array(groupIdsLength);
+  for (let i = 0; i < groupIdsLength; i++) groupIds[i] = reader.compactString();
   const includeAuthorizedOperations = reader.bool();
   reader.skipTags();
   return { groupIds, includeAuthorizedOperations };
@@ -111,16 +111,16 @@ function readShareGroupDescribeResponseTopicPartitions(reader: Reader, _version:
   const topicId = reader.uuid();
   const topicName = reader.compactString();
   const partitionsLength = reader.compactArrayLength(4);
-  const partitions: number[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(reader.int32());
+  const partitions: number[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = reader.int32();
   reader.skipTags();
   return { topicId, topicName, partitions };
 }
 
 function readShareGroupDescribeResponseAssignment(reader: Reader, version: number): ShareGroupDescribeResponseAssignment {
   const topicPartitionsLength = reader.compactArrayLength(19);
-  const topicPartitions: ShareGroupDescribeResponseTopicPartitions[] = [];
-  for (let i = 0; i < topicPartitionsLength; i++) topicPartitions.push(readShareGroupDescribeResponseTopicPartitions(reader, version));
+  const topicPartitions: ShareGroupDescribeResponseTopicPartitions[] = new Array(topicPartitionsLength);
+  for (let i = 0; i < topicPartitionsLength; i++) topicPartitions[i] = readShareGroupDescribeResponseTopicPartitions(reader, version);
   reader.skipTags();
   return { topicPartitions };
 }
@@ -132,8 +132,8 @@ function readShareGroupDescribeResponseMember(reader: Reader, version: number): 
   const clientId = reader.compactString();
   const clientHost = reader.compactString();
   const subscribedTopicNamesLength = reader.compactArrayLength(1);
-  const subscribedTopicNames: string[] = [];
-  for (let i = 0; i < subscribedTopicNamesLength; i++) subscribedTopicNames.push(reader.compactString());
+  const subscribedTopicNames: string[] = new Array(subscribedTopicNamesLength);
+  for (let i = 0; i < subscribedTopicNamesLength; i++) subscribedTopicNames[i] = reader.compactString();
   const assignment = readShareGroupDescribeResponseAssignment(reader, version);
   reader.skipTags();
   return { memberId, rackId, memberEpoch, clientId, clientHost, subscribedTopicNames, assignment };
@@ -148,8 +148,8 @@ function readShareGroupDescribeResponseDescribedGroup(reader: Reader, version: n
   const assignmentEpoch = reader.int32();
   const assignorName = reader.compactString();
   const membersLength = reader.compactArrayLength(12);
-  const members: ShareGroupDescribeResponseMember[] = [];
-  for (let i = 0; i < membersLength; i++) members.push(readShareGroupDescribeResponseMember(reader, version));
+  const members: ShareGroupDescribeResponseMember[] = new Array(membersLength);
+  for (let i = 0; i < membersLength; i++) members[i] = readShareGroupDescribeResponseMember(reader, version);
   const authorizedOperations = reader.int32();
   reader.skipTags();
   return { errorCode, errorMessage, groupId, groupState, groupEpoch, assignmentEpoch, assignorName, members, authorizedOperations };
@@ -158,8 +158,8 @@ function readShareGroupDescribeResponseDescribedGroup(reader: Reader, version: n
 export function readShareGroupDescribeResponse(reader: Reader, version: number): ShareGroupDescribeResponse {
   const throttleTimeMs = reader.int32();
   const groupsLength = reader.compactArrayLength(20);
-  const groups: ShareGroupDescribeResponseDescribedGroup[] = [];
-  for (let i = 0; i < groupsLength; i++) groups.push(readShareGroupDescribeResponseDescribedGroup(reader, version));
+  const groups: ShareGroupDescribeResponseDescribedGroup[] = new Array(groupsLength);
+  for (let i = 0; i < groupsLength; i++) groups[i] = readShareGroupDescribeResponseDescribedGroup(reader, version);
   reader.skipTags();
   return { throttleTimeMs, groups };
 }

@@ -27,8 +27,8 @@ export function readShareGroupHeartbeatRequest(reader: Reader, _version: number)
   const memberEpoch = reader.int32();
   const rackId = reader.compactNullableString();
   const subscribedTopicNamesLength = reader.compactNullableArrayLength(1);
-  const subscribedTopicNames: string[] | null = subscribedTopicNamesLength < 0 ? null : [];
-  for (let i = 0; i < subscribedTopicNamesLength; i++) subscribedTopicNames!.push(reader.compactString());
+  const subscribedTopicNames: string[] | null = subscribedTopicNamesLength < 0 ? null : new Array(subscribedTopicNamesLength);
+  for (let i = 0; i < subscribedTopicNamesLength; i++) subscribedTopicNames![i] = reader.compactString();
   reader.skipTags();
   return { groupId, memberId, memberEpoch, rackId, subscribedTopicNames };
 }
@@ -86,16 +86,16 @@ export interface ShareGroupHeartbeatResponseInput {
 function readShareGroupHeartbeatResponseTopicPartitions(reader: Reader, _version: number): ShareGroupHeartbeatResponseTopicPartitions {
   const topicId = reader.uuid();
   const partitionsLength = reader.compactArrayLength(4);
-  const partitions: number[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(reader.int32());
+  const partitions: number[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = reader.int32();
   reader.skipTags();
   return { topicId, partitions };
 }
 
 function readShareGroupHeartbeatResponseAssignment(reader: Reader, version: number): ShareGroupHeartbeatResponseAssignment {
   const topicPartitionsLength = reader.compactArrayLength(18);
-  const topicPartitions: ShareGroupHeartbeatResponseTopicPartitions[] = [];
-  for (let i = 0; i < topicPartitionsLength; i++) topicPartitions.push(readShareGroupHeartbeatResponseTopicPartitions(reader, version));
+  const topicPartitions: ShareGroupHeartbeatResponseTopicPartitions[] = new Array(topicPartitionsLength);
+  for (let i = 0; i < topicPartitionsLength; i++) topicPartitions[i] = readShareGroupHeartbeatResponseTopicPartitions(reader, version);
   reader.skipTags();
   return { topicPartitions };
 }

@@ -72,8 +72,8 @@ export function readSkipDamageResponse(reader: Reader, version: number): SkipDam
   const errorMessage = reader.compactNullableString();
   const isCompacted = reader.bool();
   const rangesLength = reader.compactArrayLength(17);
-  const ranges: SkipDamageResponseLostRange[] = [];
-  for (let i = 0; i < rangesLength; i++) ranges.push(readSkipDamageResponseLostRange(reader, version));
+  const ranges: SkipDamageResponseLostRange[] = new Array(rangesLength);
+  for (let i = 0; i < rangesLength; i++) ranges[i] = readSkipDamageResponseLostRange(reader, version);
   reader.skipTags();
   return { throttleTimeMs, errorCode, errorMessage, isCompacted, ranges };
 }

@@ -21,8 +21,8 @@ export interface StreamsGroupDescribeRequestInput {
 
 export function readStreamsGroupDescribeRequest(reader: Reader, version: number): StreamsGroupDescribeRequest {
   const groupIdsLength = reader.compactArrayLength(1);
-  const groupIds: string[] = [];
-  for (let i = 0; i < groupIdsLength; i++) groupIds.push(reader.compactString());
+  const groupIds: string[] = new Array(groupIdsLength);
+  for (let i = 0; i < groupIdsLength; i++) groupIds[i] = reader.compactString();
   const includeAuthorizedOperations = reader.bool();
   const includeTopologyDescription = version === 1 ? reader.bool() : false;
   reader.skipTags();
@@ -274,8 +274,8 @@ function readStreamsGroupDescribeResponseTopicInfo(reader: Reader, version: numb
   const partitions = reader.int32();
   const replicationFactor = reader.int16();
   const topicConfigsLength = reader.compactArrayLength(3);
-  const topicConfigs: StreamsGroupDescribeResponseKeyValue[] = [];
-  for (let i = 0; i < topicConfigsLength; i++) topicConfigs.push(readStreamsGroupDescribeResponseKeyValue(reader, version));
+  const topicConfigs: StreamsGroupDescribeResponseKeyValue[] = new Array(topicConfigsLength);
+  for (let i = 0; i < topicConfigsLength; i++) topicConfigs[i] = readStreamsGroupDescribeResponseKeyValue(reader, version);
   reader.skipTags();
   return { name, partitions, replicationFactor, topicConfigs };
 }
@@ -283,17 +283,17 @@ function readStreamsGroupDescribeResponseTopicInfo(reader: Reader, version: numb
 function readStreamsGroupDescribeResponseSubtopology(reader: Reader, version: number): StreamsGroupDescribeResponseSubtopology {
   const subtopologyId = reader.compactString();
   const sourceTopicsLength = reader.compactArrayLength(1);
-  const sourceTopics: string[] = [];
-  for (let i = 0; i < sourceTopicsLength; i++) sourceTopics.push(reader.compactString());
+  const sourceTopics: string[] = new Array(sourceTopicsLength);
+  for (let i = 0; i < sourceTopicsLength; i++) sourceTopics[i] = reader.compactString();
   const repartitionSinkTopicsLength = reader.compactArrayLength(1);
-  const repartitionSinkTopics: string[] = [];
-  for (let i = 0; i < repartitionSinkTopicsLength; i++) repartitionSinkTopics.push(reader.compactString());
+  const repartitionSinkTopics: string[] = new Array(repartitionSinkTopicsLength);
+  for (let i = 0; i < repartitionSinkTopicsLength; i++) repartitionSinkTopics[i] = reader.compactString();
   const stateChangelogTopicsLength = reader.compactArrayLength(9);
-  const stateChangelogTopics: StreamsGroupDescribeResponseTopicInfo[] = [];
-  for (let i = 0; i < stateChangelogTopicsLength; i++) stateChangelogTopics.push(readStreamsGroupDescribeResponseTopicInfo(reader, version));
+  const stateChangelogTopics: StreamsGroupDescribeResponseTopicInfo[] = new Array(stateChangelogTopicsLength);
+  for (let i = 0; i < stateChangelogTopicsLength; i++) stateChangelogTopics[i] = readStreamsGroupDescribeResponseTopicInfo(reader, version);
   const repartitionSourceTopicsLength = reader.compactArrayLength(9);
-  const repartitionSourceTopics: StreamsGroupDescribeResponseTopicInfo[] = [];
-  for (let i = 0; i < repartitionSourceTopicsLength; i++) repartitionSourceTopics.push(readStreamsGroupDescribeResponseTopicInfo(reader, version));
+  const repartitionSourceTopics: StreamsGroupDescribeResponseTopicInfo[] = new Array(repartitionSourceTopicsLength);
+  for (let i = 0; i < repartitionSourceTopicsLength; i++) repartitionSourceTopics[i] = readStreamsGroupDescribeResponseTopicInfo(reader, version);
   reader.skipTags();
   return { subtopologyId, sourceTopics, repartitionSinkTopics, stateChangelogTopics, repartitionSourceTopics };
 }
@@ -301,8 +301,8 @@ function readStreamsGroupDescribeResponseSubtopology(reader: Reader, version: nu
 function readStreamsGroupDescribeResponseTopology(reader: Reader, version: number): StreamsGroupDescribeResponseTopology {
   const epoch = reader.int32();
   const subtopologiesLength = reader.compactNullableArrayLength(6);
-  const subtopologies: StreamsGroupDescribeResponseSubtopology[] | null = subtopologiesLength < 0 ? null : [];
-  for (let i = 0; i < subtopologiesLength; i++) subtopologies!.push(readStreamsGroupDescribeResponseSubtopology(reader, version));
+  const subtopologies: StreamsGroupDescribeResponseSubtopology[] | null = subtopologiesLength < 0 ? null : new Array(subtopologiesLength);
+  for (let i = 0; i < subtopologiesLength; i++) subtopologies![i] = readStreamsGroupDescribeResponseSubtopology(reader, version);
   reader.skipTags();
   return { epoch, subtopologies };
 }
@@ -325,22 +325,22 @@ function readStreamsGroupDescribeResponseTaskOffset(reader: Reader, _version: nu
 function readStreamsGroupDescribeResponseTaskIds(reader: Reader, _version: number): StreamsGroupDescribeResponseTaskIds {
   const subtopologyId = reader.compactString();
   const partitionsLength = reader.compactArrayLength(4);
-  const partitions: number[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(reader.int32());
+  const partitions: number[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = reader.int32();
   reader.skipTags();
   return { subtopologyId, partitions };
 }
 
 function readStreamsGroupDescribeResponseAssignment(reader: Reader, version: number): StreamsGroupDescribeResponseAssignment {
   const activeTasksLength = reader.compactArrayLength(3);
-  const activeTasks: StreamsGroupDescribeResponseTaskIds[] = [];
-  for (let i = 0; i < activeTasksLength; i++) activeTasks.push(readStreamsGroupDescribeResponseTaskIds(reader, version));
+  const activeTasks: StreamsGroupDescribeResponseTaskIds[] = new Array(activeTasksLength);
+  for (let i = 0; i < activeTasksLength; i++) activeTasks[i] = readStreamsGroupDescribeResponseTaskIds(reader, version);
   const standbyTasksLength = reader.compactArrayLength(3);
-  const standbyTasks: StreamsGroupDescribeResponseTaskIds[] = [];
-  for (let i = 0; i < standbyTasksLength; i++) standbyTasks.push(readStreamsGroupDescribeResponseTaskIds(reader, version));
+  const standbyTasks: StreamsGroupDescribeResponseTaskIds[] = new Array(standbyTasksLength);
+  for (let i = 0; i < standbyTasksLength; i++) standbyTasks[i] = readStreamsGroupDescribeResponseTaskIds(reader, version);
   const warmupTasksLength = reader.compactArrayLength(3);
-  const warmupTasks: StreamsGroupDescribeResponseTaskIds[] = [];
-  for (let i = 0; i < warmupTasksLength; i++) warmupTasks.push(readStreamsGroupDescribeResponseTaskIds(reader, version));
+  const warmupTasks: StreamsGroupDescribeResponseTaskIds[] = new Array(warmupTasksLength);
+  for (let i = 0; i < warmupTasksLength; i++) warmupTasks[i] = readStreamsGroupDescribeResponseTaskIds(reader, version);
   reader.skipTags();
   return { activeTasks, standbyTasks, warmupTasks };
 }
@@ -356,14 +356,14 @@ function readStreamsGroupDescribeResponseMember(reader: Reader, version: number)
   const processId = reader.compactString();
   const userEndpoint = reader.structPresent() ? readStreamsGroupDescribeResponseEndpoint(reader, version) : null;
   const clientTagsLength = reader.compactArrayLength(3);
-  const clientTags: StreamsGroupDescribeResponseKeyValue[] = [];
-  for (let i = 0; i < clientTagsLength; i++) clientTags.push(readStreamsGroupDescribeResponseKeyValue(reader, version));
+  const clientTags: StreamsGroupDescribeResponseKeyValue[] = new Array(clientTagsLength);
+  for (let i = 0; i < clientTagsLength; i++) clientTags[i] = readStreamsGroupDescribeResponseKeyValue(reader, version);
   const taskOffsetsLength = reader.compactArrayLength(14);
-  const taskOffsets: StreamsGroupDescribeResponseTaskOffset[] = [];
-  for (let i = 0; i < taskOffsetsLength; i++) taskOffsets.push(readStreamsGroupDescribeResponseTaskOffset(reader, version));
+  const taskOffsets: StreamsGroupDescribeResponseTaskOffset[] = new Array(taskOffsetsLength);
+  for (let i = 0; i < taskOffsetsLength; i++) taskOffsets[i] = readStreamsGroupDescribeResponseTaskOffset(reader, version);
   const taskEndOffsetsLength = reader.compactArrayLength(14);
-  const taskEndOffsets: StreamsGroupDescribeResponseTaskOffset[] = [];
-  for (let i = 0; i < taskEndOffsetsLength; i++) taskEndOffsets.push(readStreamsGroupDescribeResponseTaskOffset(reader, version));
+  const taskEndOffsets: StreamsGroupDescribeResponseTaskOffset[] = new Array(taskEndOffsetsLength);
+  for (let i = 0; i < taskEndOffsetsLength; i++) taskEndOffsets[i] = readStreamsGroupDescribeResponseTaskOffset(reader, version);
   const assignment = readStreamsGroupDescribeResponseAssignment(reader, version);
   const targetAssignment = readStreamsGroupDescribeResponseAssignment(reader, version);
   const isClassic = reader.bool();
@@ -375,15 +375,15 @@ function readStreamsGroupDescribeResponseTopologyDescriptionNode(reader: Reader,
   const name = reader.compactString();
   const nodeType = reader.int8();
   const sourceTopicsLength = reader.compactArrayLength(1);
-  const sourceTopics: string[] = [];
-  for (let i = 0; i < sourceTopicsLength; i++) sourceTopics.push(reader.compactString());
+  const sourceTopics: string[] = new Array(sourceTopicsLength);
+  for (let i = 0; i < sourceTopicsLength; i++) sourceTopics[i] = reader.compactString();
   const sinkTopic = reader.compactNullableString();
   const storesLength = reader.compactArrayLength(1);
-  const stores: string[] = [];
-  for (let i = 0; i < storesLength; i++) stores.push(reader.compactString());
+  const stores: string[] = new Array(storesLength);
+  for (let i = 0; i < storesLength; i++) stores[i] = reader.compactString();
   const successorsLength = reader.compactArrayLength(1);
-  const successors: string[] = [];
-  for (let i = 0; i < successorsLength; i++) successors.push(reader.compactString());
+  const successors: string[] = new Array(successorsLength);
+  for (let i = 0; i < successorsLength; i++) successors[i] = reader.compactString();
   reader.skipTags();
   return { name, nodeType, sourceTopics, sinkTopic, stores, successors };
 }
@@ -391,8 +391,8 @@ function readStreamsGroupDescribeResponseTopologyDescriptionNode(reader: Reader,
 function readStreamsGroupDescribeResponseTopologyDescriptionSubtopology(reader: Reader, version: number): StreamsGroupDescribeResponseTopologyDescriptionSubtopology {
   const subtopologyId = reader.compactString();
   const nodesLength = reader.compactArrayLength(7);
-  const nodes: StreamsGroupDescribeResponseTopologyDescriptionNode[] = [];
-  for (let i = 0; i < nodesLength; i++) nodes.push(readStreamsGroupDescribeResponseTopologyDescriptionNode(reader, version));
+  const nodes: StreamsGroupDescribeResponseTopologyDescriptionNode[] = new Array(nodesLength);
+  for (let i = 0; i < nodesLength; i++) nodes[i] = readStreamsGroupDescribeResponseTopologyDescriptionNode(reader, version);
   reader.skipTags();
   return { subtopologyId, nodes };
 }
@@ -406,11 +406,11 @@ function readStreamsGroupDescribeResponseTopologyDescriptionGlobalStore(reader: 
 
 function readStreamsGroupDescribeResponseTopologyDescription(reader: Reader, version: number): StreamsGroupDescribeResponseTopologyDescription {
   const subtopologiesLength = reader.compactArrayLength(3);
-  const subtopologies: StreamsGroupDescribeResponseTopologyDescriptionSubtopology[] = [];
-  for (let i = 0; i < subtopologiesLength; i++) subtopologies.push(readStreamsGroupDescribeResponseTopologyDescriptionSubtopology(reader, version));
+  const subtopologies: StreamsGroupDescribeResponseTopologyDescriptionSubtopology[] = new Array(subtopologiesLength);
+  for (let i = 0; i < subtopologiesLength; i++) subtopologies[i] = readStreamsGroupDescribeResponseTopologyDescriptionSubtopology(reader, version);
   const globalStoresLength = reader.compactArrayLength(15);
-  const globalStores: StreamsGroupDescribeResponseTopologyDescriptionGlobalStore[] = [];
-  for (let i = 0; i < globalStoresLength; i++) globalStores.push(readStreamsGroupDescribeResponseTopologyDescriptionGlobalStore(reader, version));
+  const globalStores: StreamsGroupDescribeResponseTopologyDescriptionGlobalStore[] = new Array(globalStoresLength);
+  for (let i = 0; i < globalStoresLength; i++) globalStores[i] = readStreamsGroupDescribeResponseTopologyDescriptionGlobalStore(reader, version);
   reader.skipTags();
   return { subtopologies, globalStores };
 }
@@ -424,8 +424,8 @@ function readStreamsGroupDescribeResponseDescribedGroup(reader: Reader, version:
   const assignmentEpoch = reader.int32();
   const topology = reader.structPresent() ? readStreamsGroupDescribeResponseTopology(reader, version) : null;
   const membersLength = reader.compactArrayLength(28);
-  const members: StreamsGroupDescribeResponseMember[] = [];
-  for (let i = 0; i < membersLength; i++) members.push(readStreamsGroupDescribeResponseMember(reader, version));
+  const members: StreamsGroupDescribeResponseMember[] = new Array(membersLength);
+  for (let i = 0; i < membersLength; i++) members[i] = readStreamsGroupDescribeResponseMember(reader, version);
   const authorizedOperations = reader.int32();
   const topologyDescription = version === 1 ? (reader.structPresent() ? readStreamsGroupDescribeResponseTopologyDescription(reader, version) : null) : null;
   const topologyDescriptionStatus = version === 1 ? reader.int8() : 0;
@@ -437,8 +437,8 @@ function readStreamsGroupDescribeResponseDescribedGroup(reader: Reader, version:
 export function readStreamsGroupDescribeResponse(reader: Reader, version: number): StreamsGroupDescribeResponse {
   const throttleTimeMs = reader.int32();
   const groupsLength = reader.compactArrayLength(20);
-  const groups: StreamsGroupDescribeResponseDescribedGroup[] = [];
-  for (let i = 0; i < groupsLength; i++) groups.push(readStreamsGroupDescribeResponseDescribedGroup(reader, version));
+  const groups: StreamsGroupDescribeResponseDescribedGroup[] = new Array(groupsLength);
+  for (let i = 0; i < groupsLength; i++) groups[i] = readStreamsGroupDescribeResponseDescribedGroup(reader, version);
   reader.skipTags();
   return { throttleTimeMs, groups };
 }

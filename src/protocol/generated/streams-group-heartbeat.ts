@@ -155,22 +155,22 @@ function readStreamsGroupHeartbeatRequestTopicInfo(reader: Reader, version: numb
   const partitions = reader.int32();
   const replicationFactor = reader.int16();
   const topicConfigsLength = reader.compactArrayLength(3);
-  const topicConfigs: StreamsGroupHeartbeatRequestKeyValue[] = [];
-  for (let i = 0; i < topicConfigsLength; i++) topicConfigs.push(readStreamsGroupHeartbeatRequestKeyValue(reader, version));
+  const topicConfigs: StreamsGroupHeartbeatRequestKeyValue[] = new Array(topicConfigsLength);
+  for (let i = 0; i < topicConfigsLength; i++) topicConfigs[i] = readStreamsGroupHeartbeatRequestKeyValue(reader, version);
   reader.skipTags();
   return { name, partitions, replicationFactor, topicConfigs };
 }
 
 function readStreamsGroupHeartbeatRequestCopartitionGroup(reader: Reader, _version: number): StreamsGroupHeartbeatRequestCopartitionGroup {
   const sourceTopicsLength = reader.compactArrayLength(2);
-  const sourceTopics: number[] = [];
-  for (let i = 0; i < sourceTopicsLength; i++) sourceTopics.push(reader.int16());
+  const sourceTopics: number[] = new Array(sourceTopicsLength);
+  for (let i = 0; i < sourceTopicsLength; i++) sourceTopics[i] = reader.int16();
   const sourceTopicRegexLength = reader.compactArrayLength(2);
-  const sourceTopicRegex: number[] = [];
-  for (let i = 0; i < sourceTopicRegexLength; i++) sourceTopicRegex.push(reader.int16());
+  const sourceTopicRegex: number[] = new Array(sourceTopicRegexLength);
+  for (let i = 0; i < sourceTopicRegexLength; i++) sourceTopicRegex[i] = reader.int16();
   const repartitionSourceTopicsLength = reader.compactArrayLength(2);
-  const repartitionSourceTopics: number[] = [];
-  for (let i = 0; i < repartitionSourceTopicsLength; i++) repartitionSourceTopics.push(reader.int16());
+  const repartitionSourceTopics: number[] = new Array(repartitionSourceTopicsLength);
+  for (let i = 0; i < repartitionSourceTopicsLength; i++) repartitionSourceTopics[i] = reader.int16();
   reader.skipTags();
   return { sourceTopics, sourceTopicRegex, repartitionSourceTopics };
 }
@@ -178,23 +178,23 @@ function readStreamsGroupHeartbeatRequestCopartitionGroup(reader: Reader, _versi
 function readStreamsGroupHeartbeatRequestSubtopology(reader: Reader, version: number): StreamsGroupHeartbeatRequestSubtopology {
   const subtopologyId = reader.compactString();
   const sourceTopicsLength = reader.compactArrayLength(1);
-  const sourceTopics: string[] = [];
-  for (let i = 0; i < sourceTopicsLength; i++) sourceTopics.push(reader.compactString());
+  const sourceTopics: string[] = new Array(sourceTopicsLength);
+  for (let i = 0; i < sourceTopicsLength; i++) sourceTopics[i] = reader.compactString();
   const sourceTopicRegexLength = reader.compactArrayLength(1);
-  const sourceTopicRegex: string[] = [];
-  for (let i = 0; i < sourceTopicRegexLength; i++) sourceTopicRegex.push(reader.compactString());
+  const sourceTopicRegex: string[] = new Array(sourceTopicRegexLength);
+  for (let i = 0; i < sourceTopicRegexLength; i++) sourceTopicRegex[i] = reader.compactString();
   const stateChangelogTopicsLength = reader.compactArrayLength(9);
-  const stateChangelogTopics: StreamsGroupHeartbeatRequestTopicInfo[] = [];
-  for (let i = 0; i < stateChangelogTopicsLength; i++) stateChangelogTopics.push(readStreamsGroupHeartbeatRequestTopicInfo(reader, version));
+  const stateChangelogTopics: StreamsGroupHeartbeatRequestTopicInfo[] = new Array(stateChangelogTopicsLength);
+  for (let i = 0; i < stateChangelogTopicsLength; i++) stateChangelogTopics[i] = readStreamsGroupHeartbeatRequestTopicInfo(reader, version);
   const repartitionSinkTopicsLength = reader.compactArrayLength(1);
-  const repartitionSinkTopics: string[] = [];
-  for (let i = 0; i < repartitionSinkTopicsLength; i++) repartitionSinkTopics.push(reader.compactString());
+  const repartitionSinkTopics: string[] = new Array(repartitionSinkTopicsLength);
+  for (let i = 0; i < repartitionSinkTopicsLength; i++) repartitionSinkTopics[i] = reader.compactString();
   const repartitionSourceTopicsLength = reader.compactArrayLength(9);
-  const repartitionSourceTopics: StreamsGroupHeartbeatRequestTopicInfo[] = [];
-  for (let i = 0; i < repartitionSourceTopicsLength; i++) repartitionSourceTopics.push(readStreamsGroupHeartbeatRequestTopicInfo(reader, version));
+  const repartitionSourceTopics: StreamsGroupHeartbeatRequestTopicInfo[] = new Array(repartitionSourceTopicsLength);
+  for (let i = 0; i < repartitionSourceTopicsLength; i++) repartitionSourceTopics[i] = readStreamsGroupHeartbeatRequestTopicInfo(reader, version);
   const copartitionGroupsLength = reader.compactArrayLength(4);
-  const copartitionGroups: StreamsGroupHeartbeatRequestCopartitionGroup[] = [];
-  for (let i = 0; i < copartitionGroupsLength; i++) copartitionGroups.push(readStreamsGroupHeartbeatRequestCopartitionGroup(reader, version));
+  const copartitionGroups: StreamsGroupHeartbeatRequestCopartitionGroup[] = new Array(copartitionGroupsLength);
+  for (let i = 0; i < copartitionGroupsLength; i++) copartitionGroups[i] = readStreamsGroupHeartbeatRequestCopartitionGroup(reader, version);
   reader.skipTags();
   return { subtopologyId, sourceTopics, sourceTopicRegex, stateChangelogTopics, repartitionSinkTopics, repartitionSourceTopics, copartitionGroups };
 }
@@ -202,8 +202,8 @@ function readStreamsGroupHeartbeatRequestSubtopology(reader: Reader, version: nu
 function readStreamsGroupHeartbeatRequestTopology(reader: Reader, version: number): StreamsGroupHeartbeatRequestTopology {
   const epoch = reader.int32();
   const subtopologiesLength = reader.compactArrayLength(8);
-  const subtopologies: StreamsGroupHeartbeatRequestSubtopology[] = [];
-  for (let i = 0; i < subtopologiesLength; i++) subtopologies.push(readStreamsGroupHeartbeatRequestSubtopology(reader, version));
+  const subtopologies: StreamsGroupHeartbeatRequestSubtopology[] = new Array(subtopologiesLength);
+  for (let i = 0; i < subtopologiesLength; i++) subtopologies[i] = readStreamsGroupHeartbeatRequestSubtopology(reader, version);
   reader.skipTags();
   return { epoch, subtopologies };
 }
@@ -211,8 +211,8 @@ function readStreamsGroupHeartbeatRequestTopology(reader: Reader, version: numbe
 function readStreamsGroupHeartbeatRequestTaskIds(reader: Reader, _version: number): StreamsGroupHeartbeatRequestTaskIds {
   const subtopologyId = reader.compactString();
   const partitionsLength = reader.compactArrayLength(4);
-  const partitions: number[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(reader.int32());
+  const partitions: number[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = reader.int32();
   reader.skipTags();
   return { subtopologyId, partitions };
 }
@@ -242,25 +242,25 @@ export function readStreamsGroupHeartbeatRequest(reader: Reader, version: number
   const rebalanceTimeoutMs = reader.int32();
   const topology = reader.structPresent() ? readStreamsGroupHeartbeatRequestTopology(reader, version) : null;
   const activeTasksLength = reader.compactNullableArrayLength(3);
-  const activeTasks: StreamsGroupHeartbeatRequestTaskIds[] | null = activeTasksLength < 0 ? null : [];
-  for (let i = 0; i < activeTasksLength; i++) activeTasks!.push(readStreamsGroupHeartbeatRequestTaskIds(reader, version));
+  const activeTasks: StreamsGroupHeartbeatRequestTaskIds[] | null = activeTasksLength < 0 ? null : new Array(activeTasksLength);
+  for (let i = 0; i < activeTasksLength; i++) activeTasks![i] = readStreamsGroupHeartbeatRequestTaskIds(reader, version);
   const standbyTasksLength = reader.compactNullableArrayLength(3);
-  const standbyTasks: StreamsGroupHeartbeatRequestTaskIds[] | null = standbyTasksLength < 0 ? null : [];
-  for (let i = 0; i < standbyTasksLength; i++) standbyTasks!.push(readStreamsGroupHeartbeatRequestTaskIds(reader, version));
+  const standbyTasks: StreamsGroupHeartbeatRequestTaskIds[] | null = standbyTasksLength < 0 ? null : new Array(standbyTasksLength);
+  for (let i = 0; i < standbyTasksLength; i++) standbyTasks![i] = readStreamsGroupHeartbeatRequestTaskIds(reader, version);
   const warmupTasksLength = reader.compactNullableArrayLength(3);
-  const warmupTasks: StreamsGroupHeartbeatRequestTaskIds[] | null = warmupTasksLength < 0 ? null : [];
-  for (let i = 0; i < warmupTasksLength; i++) warmupTasks!.push(readStreamsGroupHeartbeatRequestTaskIds(reader, version));
+  const warmupTasks: StreamsGroupHeartbeatRequestTaskIds[] | null = warmupTasksLength < 0 ? null : new Array(warmupTasksLength);
+  for (let i = 0; i < warmupTasksLength; i++) warmupTasks![i] = readStreamsGroupHeartbeatRequestTaskIds(reader, version);
   const processId = reader.compactNullableString();
   const userEndpoint = reader.structPresent() ? readStreamsGroupHeartbeatRequestEndpoint(reader, version) : null;
   const clientTagsLength = reader.compactNullableArrayLength(3);
-  const clientTags: StreamsGroupHeartbeatRequestKeyValue[] | null = clientTagsLength < 0 ? null : [];
-  for (let i = 0; i < clientTagsLength; i++) clientTags!.push(readStreamsGroupHeartbeatRequestKeyValue(reader, version));
+  const clientTags: StreamsGroupHeartbeatRequestKeyValue[] | null = clientTagsLength < 0 ? null : new Array(clientTagsLength);
+  for (let i = 0; i < clientTagsLength; i++) clientTags![i] = readStreamsGroupHeartbeatRequestKeyValue(reader, version);
   const taskOffsetsLength = reader.compactNullableArrayLength(14);
-  const taskOffsets: StreamsGroupHeartbeatRequestTaskOffset[] | null = taskOffsetsLength < 0 ? null : [];
-  for (let i = 0; i < taskOffsetsLength; i++) taskOffsets!.push(readStreamsGroupHeartbeatRequestTaskOffset(reader, version));
+  const taskOffsets: StreamsGroupHeartbeatRequestTaskOffset[] | null = taskOffsetsLength < 0 ? null : new Array(taskOffsetsLength);
+  for (let i = 0; i < taskOffsetsLength; i++) taskOffsets![i] = readStreamsGroupHeartbeatRequestTaskOffset(reader, version);
   const taskEndOffsetsLength = reader.compactNullableArrayLength(14);
-  const taskEndOffsets: StreamsGroupHeartbeatRequestTaskOffset[] | null = taskEndOffsetsLength < 0 ? null : [];
-  for (let i = 0; i < taskEndOffsetsLength; i++) taskEndOffsets!.push(readStreamsGroupHeartbeatRequestTaskOffset(reader, version));
+  const taskEndOffsets: StreamsGroupHeartbeatRequestTaskOffset[] | null = taskEndOffsetsLength < 0 ? null : new Array(taskEndOffsetsLength);
+  for (let i = 0; i < taskEndOffsetsLength; i++) taskEndOffsets![i] = readStreamsGroupHeartbeatRequestTaskOffset(reader, version);
   const shutdownApplication = reader.bool();
   reader.skipTags();
   return { groupId, memberId, memberEpoch, endpointInformationEpoch, instanceId, rackId, rebalanceTimeoutMs, topology, activeTasks, standbyTasks, warmupTasks, processId, userEndpoint, clientTags, taskOffsets, taskEndOffsets, shutdownApplication };
@@ -488,8 +488,8 @@ function readStreamsGroupHeartbeatResponseStatus(reader: Reader, _version: numbe
 function readStreamsGroupHeartbeatResponseTaskIds(reader: Reader, _version: number): StreamsGroupHeartbeatResponseTaskIds {
   const subtopologyId = reader.compactString();
   const partitionsLength = reader.compactArrayLength(4);
-  const partitions: number[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(reader.int32());
+  const partitions: number[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = reader.int32();
   reader.skipTags();
   return { subtopologyId, partitions };
 }
@@ -504,8 +504,8 @@ function readStreamsGroupHeartbeatResponseEndpoint(reader: Reader, _version: num
 function readStreamsGroupHeartbeatResponseTopicPartition(reader: Reader, _version: number): StreamsGroupHeartbeatResponseTopicPartition {
   const topic = reader.compactString();
   const partitionsLength = reader.compactArrayLength(4);
-  const partitions: number[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(reader.int32());
+  const partitions: number[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = reader.int32();
   reader.skipTags();
   return { topic, partitions };
 }
@@ -513,11 +513,11 @@ function readStreamsGroupHeartbeatResponseTopicPartition(reader: Reader, _versio
 function readStreamsGroupHeartbeatResponseEndpointToPartitions(reader: Reader, version: number): StreamsGroupHeartbeatResponseEndpointToPartitions {
   const userEndpoint = readStreamsGroupHeartbeatResponseEndpoint(reader, version);
   const activePartitionsLength = reader.compactArrayLength(3);
-  const activePartitions: StreamsGroupHeartbeatResponseTopicPartition[] = [];
-  for (let i = 0; i < activePartitionsLength; i++) activePartitions.push(readStreamsGroupHeartbeatResponseTopicPartition(reader, version));
+  const activePartitions: StreamsGroupHeartbeatResponseTopicPartition[] = new Array(activePartitionsLength);
+  for (let i = 0; i < activePartitionsLength; i++) activePartitions[i] = readStreamsGroupHeartbeatResponseTopicPartition(reader, version);
   const standbyPartitionsLength = reader.compactArrayLength(3);
-  const standbyPartitions: StreamsGroupHeartbeatResponseTopicPartition[] = [];
-  for (let i = 0; i < standbyPartitionsLength; i++) standbyPartitions.push(readStreamsGroupHeartbeatResponseTopicPartition(reader, version));
+  const standbyPartitions: StreamsGroupHeartbeatResponseTopicPartition[] = new Array(standbyPartitionsLength);
+  for (let i = 0; i < standbyPartitionsLength; i++) standbyPartitions[i] = readStreamsGroupHeartbeatResponseTopicPartition(reader, version);
   reader.skipTags();
   return { userEndpoint, activePartitions, standbyPartitions };
 }
@@ -533,22 +533,22 @@ export function readStreamsGroupHeartbeatResponse(reader: Reader, version: numbe
   const taskOffsetIntervalMs = reader.int32();
   const acceptableRecoveryLagLong = version === 1 ? reader.int64() : -1;
   const statusLength = reader.compactNullableArrayLength(3);
-  const status: StreamsGroupHeartbeatResponseStatus[] | null = statusLength < 0 ? null : [];
-  for (let i = 0; i < statusLength; i++) status!.push(readStreamsGroupHeartbeatResponseStatus(reader, version));
+  const status: StreamsGroupHeartbeatResponseStatus[] | null = statusLength < 0 ? null : new Array(statusLength);
+  for (let i = 0; i < statusLength; i++) status![i] = readStreamsGroupHeartbeatResponseStatus(reader, version);
   const activeTasksLength = reader.compactNullableArrayLength(3);
-  const activeTasks: StreamsGroupHeartbeatResponseTaskIds[] | null = activeTasksLength < 0 ? null : [];
-  for (let i = 0; i < activeTasksLength; i++) activeTasks!.push(readStreamsGroupHeartbeatResponseTaskIds(reader, version));
+  const activeTasks: StreamsGroupHeartbeatResponseTaskIds[] | null = activeTasksLength < 0 ? null : new Array(activeTasksLength);
+  for (let i = 0; i < activeTasksLength; i++) activeTasks![i] = readStreamsGroupHeartbeatResponseTaskIds(reader, version);
   const standbyTasksLength = reader.compactNullableArrayLength(3);
-  const standbyTasks: StreamsGroupHeartbeatResponseTaskIds[] | null = standbyTasksLength < 0 ? null : [];
-  for (let i = 0; i < standbyTasksLength; i++) standbyTasks!.push(readStreamsGroupHeartbeatResponseTaskIds(reader, version));
+  const standbyTasks: StreamsGroupHeartbeatResponseTaskIds[] | null = standbyTasksLength < 0 ? null : new Array(standbyTasksLength);
+  for (let i = 0; i < standbyTasksLength; i++) standbyTasks![i] = readStreamsGroupHeartbeatResponseTaskIds(reader, version);
   const warmupTasksLength = reader.compactNullableArrayLength(3);
-  const warmupTasks: StreamsGroupHeartbeatResponseTaskIds[] | null = warmupTasksLength < 0 ? null : [];
-  for (let i = 0; i < warmupTasksLength; i++) warmupTasks!.push(readStreamsGroupHeartbeatResponseTaskIds(reader, version));
+  const warmupTasks: StreamsGroupHeartbeatResponseTaskIds[] | null = warmupTasksLength < 0 ? null : new Array(warmupTasksLength);
+  for (let i = 0; i < warmupTasksLength; i++) warmupTasks![i] = readStreamsGroupHeartbeatResponseTaskIds(reader, version);
   const topologyDescriptionRequired = version === 1 ? reader.bool() : false;
   const endpointInformationEpoch = reader.int32();
   const partitionsByUserEndpointLength = reader.compactNullableArrayLength(7);
-  const partitionsByUserEndpoint: StreamsGroupHeartbeatResponseEndpointToPartitions[] | null = partitionsByUserEndpointLength < 0 ? null : [];
-  for (let i = 0; i < partitionsByUserEndpointLength; i++) partitionsByUserEndpoint!.push(readStreamsGroupHeartbeatResponseEndpointToPartitions(reader, version));
+  const partitionsByUserEndpoint: StreamsGroupHeartbeatResponseEndpointToPartitions[] | null = partitionsByUserEndpointLength < 0 ? null : new Array(partitionsByUserEndpointLength);
+  for (let i = 0; i < partitionsByUserEndpointLength; i++) partitionsByUserEndpoint![i] = readStreamsGroupHeartbeatResponseEndpointToPartitions(reader, version);
   reader.skipTags();
   return { throttleTimeMs, errorCode, errorMessage, memberId, memberEpoch, heartbeatIntervalMs, acceptableRecoveryLag, taskOffsetIntervalMs, acceptableRecoveryLagLong, status, activeTasks, standbyTasks, warmupTasks, topologyDescriptionRequired, endpointInformationEpoch, partitionsByUserEndpoint };
 }

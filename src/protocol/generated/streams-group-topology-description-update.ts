@@ -71,15 +71,15 @@ function readStreamsGroupTopologyDescriptionUpdateRequestTopologyDescriptionNode
   const name = reader.compactString();
   const nodeType = reader.int8();
   const sourceTopicsLength = reader.compactArrayLength(1);
-  const sourceTopics: string[] = [];
-  for (let i = 0; i < sourceTopicsLength; i++) sourceTopics.push(reader.compactString());
+  const sourceTopics: string[] = new Array(sourceTopicsLength);
+  for (let i = 0; i < sourceTopicsLength; i++) sourceTopics[i] = reader.compactString();
   const sinkTopic = reader.compactNullableString();
   const storesLength = reader.compactArrayLength(1);
-  const stores: string[] = [];
-  for (let i = 0; i < storesLength; i++) stores.push(reader.compactString());
+  const stores: string[] = new Array(storesLength);
+  for (let i = 0; i < storesLength; i++) stores[i] = reader.compactString();
   const successorsLength = reader.compactArrayLength(1);
-  const successors: string[] = [];
-  for (let i = 0; i < successorsLength; i++) successors.push(reader.compactString());
+  const successors: string[] = new Array(successorsLength);
+  for (let i = 0; i < successorsLength; i++) successors[i] = reader.compactString();
   reader.skipTags();
   return { name, nodeType, sourceTopics, sinkTopic, stores, successors };
 }
@@ -87,8 +87,8 @@ function readStreamsGroupTopologyDescriptionUpdateRequestTopologyDescriptionNode
 function readStreamsGroupTopologyDescriptionUpdateRequestTopologyDescriptionSubtopology(reader: Reader, version: number): StreamsGroupTopologyDescriptionUpdateRequestTopologyDescriptionSubtopology {
   const subtopologyId = reader.compactString();
   const nodesLength = reader.compactArrayLength(7);
-  const nodes: StreamsGroupTopologyDescriptionUpdateRequestTopologyDescriptionNode[] = [];
-  for (let i = 0; i < nodesLength; i++) nodes.push(readStreamsGroupTopologyDescriptionUpdateRequestTopologyDescriptionNode(reader, version));
+  const nodes: StreamsGroupTopologyDescriptionUpdateRequestTopologyDescriptionNode[] = new Array(nodesLength);
+  for (let i = 0; i < nodesLength; i++) nodes[i] = readStreamsGroupTopologyDescriptionUpdateRequestTopologyDescriptionNode(reader, version);
   reader.skipTags();
   return { subtopologyId, nodes };
 }
@@ -102,11 +102,11 @@ function readStreamsGroupTopologyDescriptionUpdateRequestTopologyDescriptionGlob
 
 function readStreamsGroupTopologyDescriptionUpdateRequestTopologyDescription(reader: Reader, version: number): StreamsGroupTopologyDescriptionUpdateRequestTopologyDescription {
   const subtopologiesLength = reader.compactArrayLength(3);
-  const subtopologies: StreamsGroupTopologyDescriptionUpdateRequestTopologyDescriptionSubtopology[] = [];
-  for (let i = 0; i < subtopologiesLength; i++) subtopologies.push(readStreamsGroupTopologyDescriptionUpdateRequestTopologyDescriptionSubtopology(reader, version));
+  const subtopologies: StreamsGroupTopologyDescriptionUpdateRequestTopologyDescriptionSubtopology[] = new Array(subtopologiesLength);
+  for (let i = 0; i < subtopologiesLength; i++) subtopologies[i] = readStreamsGroupTopologyDescriptionUpdateRequestTopologyDescriptionSubtopology(reader, version);
   const globalStoresLength = reader.compactArrayLength(15);
-  const globalStores: StreamsGroupTopologyDescriptionUpdateRequestTopologyDescriptionGlobalStore[] = [];
-  for (let i = 0; i < globalStoresLength; i++) globalStores.push(readStreamsGroupTopologyDescriptionUpdateRequestTopologyDescriptionGlobalStore(reader, version));
+  const globalStores: StreamsGroupTopologyDescriptionUpdateRequestTopologyDescriptionGlobalStore[] = new Array(globalStoresLength);
+  for (let i = 0; i < globalStoresLength; i++) globalStores[i] = readStreamsGroupTopologyDescriptionUpdateRequestTopologyDescriptionGlobalStore(reader, version);
   reader.skipTags();
   return { subtopologies, globalStores };
 }

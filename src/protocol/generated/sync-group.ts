@@ -56,8 +56,8 @@ export function readSyncGroupRequest(reader: Reader, version: number): SyncGroup
   const protocolType = version === 5 ? reader.compactNullableString() : null;
   const protocolName = version === 5 ? reader.compactNullableString() : null;
   const assignmentsLength = flexible ? reader.compactArrayLength(3) : reader.arrayLength(3);
-  const assignments: SyncGroupRequestAssignment[] = [];
-  for (let i = 0; i < assignmentsLength; i++) assignments.push(readSyncGroupRequestAssignment(reader, version));
+  const assignments: SyncGroupRequestAssignment[] = new Array(assignmentsLength);
+  for (let i = 0; i < assignmentsLength; i++) assignments[i] = readSyncGroupRequestAssignment(reader, version);
   if (flexible) reader.skipTags();
   return { groupId, generationId, memberId, groupInstanceId, protocolType, protocolName, assignments };
 }

@@ -76,8 +76,8 @@ function readTxnOffsetCommitRequestTopic(reader: Reader, version: number): TxnOf
   const name = version <= 5 ? (flexible ? reader.compactString() : reader.string()) : '';
   const topicId = version === 6 ? reader.uuid() : ZERO_UUID;
   const partitionsLength = flexible ? reader.compactArrayLength(14) : reader.arrayLength(14);
-  const partitions: TxnOffsetCommitRequestPartition[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(readTxnOffsetCommitRequestPartition(reader, version));
+  const partitions: TxnOffsetCommitRequestPartition[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = readTxnOffsetCommitRequestPartition(reader, version);
   if (flexible) reader.skipTags();
   return { name, topicId, partitions };
 }
@@ -92,8 +92,8 @@ export function readTxnOffsetCommitRequest(reader: Reader, version: number): Txn
   const memberId = version >= 3 ? reader.compactString() : '';
   const groupInstanceId = version >= 3 ? reader.compactNullableString() : null;
   const topicsLength = flexible ? reader.compactArrayLength(3) : reader.arrayLength(3);
-  const topics: TxnOffsetCommitRequestTopic[] = [];
-  for (let i = 0; i < topicsLength; i++) topics.push(readTxnOffsetCommitRequestTopic(reader, version));
+  const topics: TxnOffsetCommitRequestTopic[] = new Array(topicsLength);
+  for (let i = 0; i < topicsLength; i++) topics[i] = readTxnOffsetCommitRequestTopic(reader, version);
   if (flexible) reader.skipTags();
   return { transactionalId, groupId, producerId, producerEpoch, generationId, memberId, groupInstanceId, topics };
 }
@@ -199,8 +199,8 @@ function readTxnOffsetCommitResponseTopic(reader: Reader, version: number): TxnO
   const name = version <= 5 ? (flexible ? reader.compactString() : reader.string()) : '';
   const topicId = version === 6 ? reader.uuid() : ZERO_UUID;
   const partitionsLength = flexible ? reader.compactArrayLength(6) : reader.arrayLength(6);
-  const partitions: TxnOffsetCommitResponsePartition[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(readTxnOffsetCommitResponsePartition(reader, version));
+  const partitions: TxnOffsetCommitResponsePartition[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = readTxnOffsetCommitResponsePartition(reader, version);
   if (flexible) reader.skipTags();
   return { name, topicId, partitions };
 }
@@ -209,8 +209,8 @@ export function readTxnOffsetCommitResponse(reader: Reader, version: number): Tx
   const flexible = version >= 3;
   const throttleTimeMs = reader.int32();
   const topicsLength = flexible ? reader.compactArrayLength(3) : reader.arrayLength(3);
-  const topics: TxnOffsetCommitResponseTopic[] = [];
-  for (let i = 0; i < topicsLength; i++) topics.push(readTxnOffsetCommitResponseTopic(reader, version));
+  const topics: TxnOffsetCommitResponseTopic[] = new Array(topicsLength);
+  for (let i = 0; i < topicsLength; i++) topics[i] = readTxnOffsetCommitResponseTopic(reader, version);
   if (flexible) reader.skipTags();
   return { throttleTimeMs, topics };
 }

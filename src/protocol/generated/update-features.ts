@@ -47,8 +47,8 @@ function readUpdateFeaturesRequestFeatureUpdateKey(reader: Reader, version: numb
 export function readUpdateFeaturesRequest(reader: Reader, version: number): UpdateFeaturesRequest {
   const timeoutMs = reader.int32();
   const featureUpdatesLength = reader.compactArrayLength(5);
-  const featureUpdates: UpdateFeaturesRequestFeatureUpdateKey[] = [];
-  for (let i = 0; i < featureUpdatesLength; i++) featureUpdates.push(readUpdateFeaturesRequestFeatureUpdateKey(reader, version));
+  const featureUpdates: UpdateFeaturesRequestFeatureUpdateKey[] = new Array(featureUpdatesLength);
+  for (let i = 0; i < featureUpdatesLength; i++) featureUpdates[i] = readUpdateFeaturesRequestFeatureUpdateKey(reader, version);
   const validateOnly = version >= 1 ? reader.bool() : false;
   reader.skipTags();
   return { timeoutMs, featureUpdates, validateOnly };
@@ -118,8 +118,8 @@ export function readUpdateFeaturesResponse(reader: Reader, version: number): Upd
   const errorCode = reader.int16();
   const errorMessage = reader.compactNullableString();
   const resultsLength = version <= 1 ? reader.compactArrayLength(5) : 0;
-  const results: UpdateFeaturesResponseUpdatableFeatureResult[] = [];
-  for (let i = 0; i < resultsLength; i++) results.push(readUpdateFeaturesResponseUpdatableFeatureResult(reader, version));
+  const results: UpdateFeaturesResponseUpdatableFeatureResult[] = new Array(resultsLength);
+  for (let i = 0; i < resultsLength; i++) results[i] = readUpdateFeaturesResponseUpdatableFeatureResult(reader, version);
   reader.skipTags();
   return { throttleTimeMs, errorCode, errorMessage, results };
 }

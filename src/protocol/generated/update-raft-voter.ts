@@ -66,8 +66,8 @@ export function readUpdateRaftVoterRequest(reader: Reader, version: number): Upd
   const voterId = reader.int32();
   const voterDirectoryId = reader.uuid();
   const listenersLength = reader.compactArrayLength(5);
-  const listeners: UpdateRaftVoterRequestListener[] = [];
-  for (let i = 0; i < listenersLength; i++) listeners.push(readUpdateRaftVoterRequestListener(reader, version));
+  const listeners: UpdateRaftVoterRequestListener[] = new Array(listenersLength);
+  for (let i = 0; i < listenersLength; i++) listeners[i] = readUpdateRaftVoterRequestListener(reader, version);
   const kRaftVersionFeature = readUpdateRaftVoterRequestKRaftVersionFeature(reader, version);
   reader.skipTags();
   return { clusterId, currentLeaderEpoch, voterId, voterDirectoryId, listeners, kRaftVersionFeature };

@@ -71,8 +71,8 @@ function readVoteRequestPartitionData(reader: Reader, version: number): VoteRequ
 function readVoteRequestTopicData(reader: Reader, version: number): VoteRequestTopicData {
   const topicName = reader.compactString();
   const partitionsLength = reader.compactArrayLength(25);
-  const partitions: VoteRequestPartitionData[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(readVoteRequestPartitionData(reader, version));
+  const partitions: VoteRequestPartitionData[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = readVoteRequestPartitionData(reader, version);
   reader.skipTags();
   return { topicName, partitions };
 }
@@ -81,8 +81,8 @@ export function readVoteRequest(reader: Reader, version: number): VoteRequest {
   const clusterId = reader.compactNullableString();
   const voterId = version >= 1 ? reader.int32() : -1;
   const topicsLength = reader.compactArrayLength(3);
-  const topics: VoteRequestTopicData[] = [];
-  for (let i = 0; i < topicsLength; i++) topics.push(readVoteRequestTopicData(reader, version));
+  const topics: VoteRequestTopicData[] = new Array(topicsLength);
+  for (let i = 0; i < topicsLength; i++) topics[i] = readVoteRequestTopicData(reader, version);
   reader.skipTags();
   return { clusterId, voterId, topics };
 }
@@ -189,8 +189,8 @@ function readVoteResponsePartitionData(reader: Reader, _version: number): VoteRe
 function readVoteResponseTopicData(reader: Reader, version: number): VoteResponseTopicData {
   const topicName = reader.compactString();
   const partitionsLength = reader.compactArrayLength(16);
-  const partitions: VoteResponsePartitionData[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(readVoteResponsePartitionData(reader, version));
+  const partitions: VoteResponsePartitionData[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = readVoteResponsePartitionData(reader, version);
   reader.skipTags();
   return { topicName, partitions };
 }
@@ -206,8 +206,8 @@ function readVoteResponseNodeEndpoint(reader: Reader, _version: number): VoteRes
 export function readVoteResponse(reader: Reader, version: number): VoteResponse {
   const errorCode = reader.int16();
   const topicsLength = reader.compactArrayLength(3);
-  const topics: VoteResponseTopicData[] = [];
-  for (let i = 0; i < topicsLength; i++) topics.push(readVoteResponseTopicData(reader, version));
+  const topics: VoteResponseTopicData[] = new Array(topicsLength);
+  for (let i = 0; i < topicsLength; i++) topics[i] = readVoteResponseTopicData(reader, version);
   let nodeEndpoints: VoteResponseNodeEndpoint[] = [];
   for (let tags = reader.tagCount(); tags > 0; tags--) {
     const tag = reader.uvarint();
@@ -216,8 +216,8 @@ export function readVoteResponse(reader: Reader, version: number): VoteResponse 
       case 0: {
         if (version >= 1) {
           const nodeEndpointsLength = reader.compactArrayLength(8);
-          nodeEndpoints = [];
-          for (let i = 0; i < nodeEndpointsLength; i++) nodeEndpoints.push(readVoteResponseNodeEndpoint(reader, version));
+          nodeEndpoints = new Array(nodeEndpointsLength);
+          for (let i = 0; i < nodeEndpointsLength; i++) nodeEndpoints[i] = readVoteResponseNodeEndpoint(reader, version);
         } else reader.skipTo(end);
         break;
       }

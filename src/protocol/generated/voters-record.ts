@@ -69,8 +69,8 @@ function readVotersRecordVoter(reader: Reader, version: number): VotersRecordVot
   const voterId = reader.int32();
   const voterDirectoryId = reader.uuid();
   const endpointsLength = reader.compactArrayLength(5);
-  const endpoints: VotersRecordEndpoint[] = [];
-  for (let i = 0; i < endpointsLength; i++) endpoints.push(readVotersRecordEndpoint(reader, version));
+  const endpoints: VotersRecordEndpoint[] = new Array(endpointsLength);
+  for (let i = 0; i < endpointsLength; i++) endpoints[i] = readVotersRecordEndpoint(reader, version);
   const kRaftVersionFeature = readVotersRecordKRaftVersionFeature(reader, version);
   reader.skipTags();
   return { voterId, voterDirectoryId, endpoints, kRaftVersionFeature };
@@ -79,8 +79,8 @@ function readVotersRecordVoter(reader: Reader, version: number): VotersRecordVot
 export function readVotersRecord(reader: Reader, version: number): VotersRecord {
   const versionField = reader.int16();
   const votersLength = reader.compactArrayLength(27);
-  const voters: VotersRecordVoter[] = [];
-  for (let i = 0; i < votersLength; i++) voters.push(readVotersRecordVoter(reader, version));
+  const voters: VotersRecordVoter[] = new Array(votersLength);
+  for (let i = 0; i < votersLength; i++) voters[i] = readVotersRecordVoter(reader, version);
   reader.skipTags();
   return { version: versionField, voters };
 }

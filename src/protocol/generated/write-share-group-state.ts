@@ -74,8 +74,8 @@ function readWriteShareGroupStateRequestPartitionData(reader: Reader, version: n
   const startOffset = reader.int64();
   const deliveryCompleteCount = version === 1 ? reader.int32() : -1;
   const stateBatchesLength = reader.compactArrayLength(20);
-  const stateBatches: WriteShareGroupStateRequestStateBatch[] = [];
-  for (let i = 0; i < stateBatchesLength; i++) stateBatches.push(readWriteShareGroupStateRequestStateBatch(reader, version));
+  const stateBatches: WriteShareGroupStateRequestStateBatch[] = new Array(stateBatchesLength);
+  for (let i = 0; i < stateBatchesLength; i++) stateBatches[i] = readWriteShareGroupStateRequestStateBatch(reader, version);
   reader.skipTags();
   return { partition, stateEpoch, leaderEpoch, startOffset, deliveryCompleteCount, stateBatches };
 }
@@ -83,8 +83,8 @@ function readWriteShareGroupStateRequestPartitionData(reader: Reader, version: n
 function readWriteShareGroupStateRequestWriteStateData(reader: Reader, version: number): WriteShareGroupStateRequestWriteStateData {
   const topicId = reader.uuid();
   const partitionsLength = reader.compactArrayLength(22);
-  const partitions: WriteShareGroupStateRequestPartitionData[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(readWriteShareGroupStateRequestPartitionData(reader, version));
+  const partitions: WriteShareGroupStateRequestPartitionData[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = readWriteShareGroupStateRequestPartitionData(reader, version);
   reader.skipTags();
   return { topicId, partitions };
 }
@@ -92,8 +92,8 @@ function readWriteShareGroupStateRequestWriteStateData(reader: Reader, version: 
 export function readWriteShareGroupStateRequest(reader: Reader, version: number): WriteShareGroupStateRequest {
   const groupId = reader.compactString();
   const topicsLength = reader.compactArrayLength(18);
-  const topics: WriteShareGroupStateRequestWriteStateData[] = [];
-  for (let i = 0; i < topicsLength; i++) topics.push(readWriteShareGroupStateRequestWriteStateData(reader, version));
+  const topics: WriteShareGroupStateRequestWriteStateData[] = new Array(topicsLength);
+  for (let i = 0; i < topicsLength; i++) topics[i] = readWriteShareGroupStateRequestWriteStateData(reader, version);
   reader.skipTags();
   return { groupId, topics };
 }
@@ -178,16 +178,16 @@ function readWriteShareGroupStateResponsePartitionResult(reader: Reader, _versio
 function readWriteShareGroupStateResponseWriteStateResult(reader: Reader, version: number): WriteShareGroupStateResponseWriteStateResult {
   const topicId = reader.uuid();
   const partitionsLength = reader.compactArrayLength(8);
-  const partitions: WriteShareGroupStateResponsePartitionResult[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(readWriteShareGroupStateResponsePartitionResult(reader, version));
+  const partitions: WriteShareGroupStateResponsePartitionResult[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = readWriteShareGroupStateResponsePartitionResult(reader, version);
   reader.skipTags();
   return { topicId, partitions };
 }
 
 export function readWriteShareGroupStateResponse(reader: Reader, version: number): WriteShareGroupStateResponse {
   const resultsLength = reader.compactArrayLength(18);
-  const results: WriteShareGroupStateResponseWriteStateResult[] = [];
-  for (let i = 0; i < resultsLength; i++) results.push(readWriteShareGroupStateResponseWriteStateResult(reader, version));
+  const results: WriteShareGroupStateResponseWriteStateResult[] = new Array(resultsLength);
+  for (let i = 0; i < resultsLength; i++) results[i] = readWriteShareGroupStateResponseWriteStateResult(reader, version);
   reader.skipTags();
   return { results };
 }

@@ -45,8 +45,8 @@ export interface WriteTxnMarkersRequestInput {
 function readWriteTxnMarkersRequestWritableTxnMarkerTopic(reader: Reader, _version: number): WriteTxnMarkersRequestWritableTxnMarkerTopic {
   const name = reader.compactString();
   const partitionIndexesLength = reader.compactArrayLength(4);
-  const partitionIndexes: number[] = [];
-  for (let i = 0; i < partitionIndexesLength; i++) partitionIndexes.push(reader.int32());
+  const partitionIndexes: number[] = new Array(partitionIndexesLength);
+  for (let i = 0; i < partitionIndexesLength; i++) partitionIndexes[i] = reader.int32();
   reader.skipTags();
   return { name, partitionIndexes };
 }
@@ -56,8 +56,8 @@ function readWriteTxnMarkersRequestWritableTxnMarker(reader: Reader, version: nu
   const producerEpoch = reader.int16();
   const transactionResult = reader.bool();
   const topicsLength = reader.compactArrayLength(3);
-  const topics: WriteTxnMarkersRequestWritableTxnMarkerTopic[] = [];
-  for (let i = 0; i < topicsLength; i++) topics.push(readWriteTxnMarkersRequestWritableTxnMarkerTopic(reader, version));
+  const topics: WriteTxnMarkersRequestWritableTxnMarkerTopic[] = new Array(topicsLength);
+  for (let i = 0; i < topicsLength; i++) topics[i] = readWriteTxnMarkersRequestWritableTxnMarkerTopic(reader, version);
   const coordinatorEpoch = reader.int32();
   const transactionVersion = version === 2 ? reader.int8() : 0;
   reader.skipTags();
@@ -66,8 +66,8 @@ function readWriteTxnMarkersRequestWritableTxnMarker(reader: Reader, version: nu
 
 export function readWriteTxnMarkersRequest(reader: Reader, version: number): WriteTxnMarkersRequest {
   const markersLength = reader.compactArrayLength(17);
-  const markers: WriteTxnMarkersRequestWritableTxnMarker[] = [];
-  for (let i = 0; i < markersLength; i++) markers.push(readWriteTxnMarkersRequestWritableTxnMarker(reader, version));
+  const markers: WriteTxnMarkersRequestWritableTxnMarker[] = new Array(markersLength);
+  for (let i = 0; i < markersLength; i++) markers[i] = readWriteTxnMarkersRequestWritableTxnMarker(reader, version);
   reader.skipTags();
   return { markers };
 }
@@ -150,8 +150,8 @@ function readWriteTxnMarkersResponseWritableTxnMarkerPartitionResult(reader: Rea
 function readWriteTxnMarkersResponseWritableTxnMarkerTopicResult(reader: Reader, version: number): WriteTxnMarkersResponseWritableTxnMarkerTopicResult {
   const name = reader.compactString();
   const partitionsLength = reader.compactArrayLength(7);
-  const partitions: WriteTxnMarkersResponseWritableTxnMarkerPartitionResult[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(readWriteTxnMarkersResponseWritableTxnMarkerPartitionResult(reader, version));
+  const partitions: WriteTxnMarkersResponseWritableTxnMarkerPartitionResult[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = readWriteTxnMarkersResponseWritableTxnMarkerPartitionResult(reader, version);
   reader.skipTags();
   return { name, partitions };
 }
@@ -159,16 +159,16 @@ function readWriteTxnMarkersResponseWritableTxnMarkerTopicResult(reader: Reader,
 function readWriteTxnMarkersResponseWritableTxnMarkerResult(reader: Reader, version: number): WriteTxnMarkersResponseWritableTxnMarkerResult {
   const producerId = reader.int64();
   const topicsLength = reader.compactArrayLength(3);
-  const topics: WriteTxnMarkersResponseWritableTxnMarkerTopicResult[] = [];
-  for (let i = 0; i < topicsLength; i++) topics.push(readWriteTxnMarkersResponseWritableTxnMarkerTopicResult(reader, version));
+  const topics: WriteTxnMarkersResponseWritableTxnMarkerTopicResult[] = new Array(topicsLength);
+  for (let i = 0; i < topicsLength; i++) topics[i] = readWriteTxnMarkersResponseWritableTxnMarkerTopicResult(reader, version);
   reader.skipTags();
   return { producerId, topics };
 }
 
 export function readWriteTxnMarkersResponse(reader: Reader, version: number): WriteTxnMarkersResponse {
   const markersLength = reader.compactArrayLength(10);
-  const markers: WriteTxnMarkersResponseWritableTxnMarkerResult[] = [];
-  for (let i = 0; i < markersLength; i++) markers.push(readWriteTxnMarkersResponseWritableTxnMarkerResult(reader, version));
+  const markers: WriteTxnMarkersResponseWritableTxnMarkerResult[] = new Array(markersLength);
+  for (let i = 0; i < markersLength; i++) markers[i] = readWriteTxnMarkersResponseWritableTxnMarkerResult(reader, version);
   reader.skipTags();
   return { markers };
 }

@@ -58,8 +58,8 @@ export interface ConsumerGroupCurrentMemberAssignmentValueInput {
 function readConsumerGroupCurrentMemberAssignmentValueTopicPartitions(reader: Reader, _version: number): ConsumerGroupCurrentMemberAssignmentValueTopicPartitions {
   const topicId = reader.uuid();
   const partitionsLength = reader.compactArrayLength(4);
-  const partitions: number[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(reader.int32());
+  const partitions: number[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = reader.int32();
   let assignmentEpochs: number[] | null = [];
   for (let tags = reader.tagCount(); tags > 0; tags--) {
     const tag = reader.uvarint();
@@ -67,8 +67,8 @@ function readConsumerGroupCurrentMemberAssignmentValueTopicPartitions(reader: Re
     switch (tag) {
       case 0: {
         const assignmentEpochsLength = reader.compactNullableArrayLength(4);
-        assignmentEpochs = assignmentEpochsLength < 0 ? null : [];
-        for (let i = 0; i < assignmentEpochsLength; i++) assignmentEpochs!.push(reader.int32());
+        assignmentEpochs = assignmentEpochsLength < 0 ? null : new Array(assignmentEpochsLength);
+        for (let i = 0; i < assignmentEpochsLength; i++) assignmentEpochs![i] = reader.int32();
         break;
       }
       default:
@@ -84,11 +84,11 @@ export function readConsumerGroupCurrentMemberAssignmentValue(reader: Reader, ve
   const previousMemberEpoch = reader.int32();
   const state = reader.int8();
   const assignedPartitionsLength = reader.compactArrayLength(18);
-  const assignedPartitions: ConsumerGroupCurrentMemberAssignmentValueTopicPartitions[] = [];
-  for (let i = 0; i < assignedPartitionsLength; i++) assignedPartitions.push(readConsumerGroupCurrentMemberAssignmentValueTopicPartitions(reader, version));
+  const assignedPartitions: ConsumerGroupCurrentMemberAssignmentValueTopicPartitions[] = new Array(assignedPartitionsLength);
+  for (let i = 0; i < assignedPartitionsLength; i++) assignedPartitions[i] = readConsumerGroupCurrentMemberAssignmentValueTopicPartitions(reader, version);
   const partitionsPendingRevocationLength = reader.compactArrayLength(18);
-  const partitionsPendingRevocation: ConsumerGroupCurrentMemberAssignmentValueTopicPartitions[] = [];
-  for (let i = 0; i < partitionsPendingRevocationLength; i++) partitionsPendingRevocation.push(readConsumerGroupCurrentMemberAssignmentValueTopicPartitions(reader, version));
+  const partitionsPendingRevocation: ConsumerGroupCurrentMemberAssignmentValueTopicPartitions[] = new Array(partitionsPendingRevocationLength);
+  for (let i = 0; i < partitionsPendingRevocationLength; i++) partitionsPendingRevocation[i] = readConsumerGroupCurrentMemberAssignmentValueTopicPartitions(reader, version);
   reader.skipTags();
   return { memberEpoch, previousMemberEpoch, state, assignedPartitions, partitionsPendingRevocation };
 }

@@ -86,8 +86,8 @@ function readConsumerGroupMemberMetadataValueClassicProtocol(reader: Reader, _ve
 function readConsumerGroupMemberMetadataValueClassicMemberMetadata(reader: Reader, version: number): ConsumerGroupMemberMetadataValueClassicMemberMetadata {
   const sessionTimeoutMs = reader.int32();
   const supportedProtocolsLength = reader.compactArrayLength(3);
-  const supportedProtocols: ConsumerGroupMemberMetadataValueClassicProtocol[] = [];
-  for (let i = 0; i < supportedProtocolsLength; i++) supportedProtocols.push(readConsumerGroupMemberMetadataValueClassicProtocol(reader, version));
+  const supportedProtocols: ConsumerGroupMemberMetadataValueClassicProtocol[] = new Array(supportedProtocolsLength);
+  for (let i = 0; i < supportedProtocolsLength; i++) supportedProtocols[i] = readConsumerGroupMemberMetadataValueClassicProtocol(reader, version);
   reader.skipTags();
   return { sessionTimeoutMs, supportedProtocols };
 }
@@ -98,8 +98,8 @@ export function readConsumerGroupMemberMetadataValue(reader: Reader, version: nu
   const clientId = reader.compactString();
   const clientHost = reader.compactString();
   const subscribedTopicNamesLength = reader.compactArrayLength(1);
-  const subscribedTopicNames: string[] = [];
-  for (let i = 0; i < subscribedTopicNamesLength; i++) subscribedTopicNames.push(reader.compactString());
+  const subscribedTopicNames: string[] = new Array(subscribedTopicNamesLength);
+  for (let i = 0; i < subscribedTopicNamesLength; i++) subscribedTopicNames[i] = reader.compactString();
   const subscribedTopicRegex = reader.compactNullableString();
   const rebalanceTimeoutMs = reader.int32();
   const serverAssignor = reader.compactNullableString();

@@ -58,8 +58,8 @@ export interface ConsumerGroupPartitionMetadataValueInput {
 function readConsumerGroupPartitionMetadataValuePartitionMetadata(reader: Reader, _version: number): ConsumerGroupPartitionMetadataValuePartitionMetadata {
   const partition = reader.int32();
   const racksLength = reader.compactArrayLength(1);
-  const racks: string[] = [];
-  for (let i = 0; i < racksLength; i++) racks.push(reader.compactString());
+  const racks: string[] = new Array(racksLength);
+  for (let i = 0; i < racksLength; i++) racks[i] = reader.compactString();
   reader.skipTags();
   return { partition, racks };
 }
@@ -69,16 +69,16 @@ function readConsumerGroupPartitionMetadataValueTopicMetadata(reader: Reader, ve
   const topicName = reader.compactString();
   const numPartitions = reader.int32();
   const partitionMetadataLength = reader.compactArrayLength(6);
-  const partitionMetadata: ConsumerGroupPartitionMetadataValuePartitionMetadata[] = [];
-  for (let i = 0; i < partitionMetadataLength; i++) partitionMetadata.push(readConsumerGroupPartitionMetadataValuePartitionMetadata(reader, version));
+  const partitionMetadata: ConsumerGroupPartitionMetadataValuePartitionMetadata[] = new Array(partitionMetadataLength);
+  for (let i = 0; i < partitionMetadataLength; i++) partitionMetadata[i] = readConsumerGroupPartitionMetadataValuePartitionMetadata(reader, version);
   reader.skipTags();
   return { topicId, topicName, numPartitions, partitionMetadata };
 }
 
 export function readConsumerGroupPartitionMetadataValue(reader: Reader, version: number): ConsumerGroupPartitionMetadataValue {
   const topicsLength = reader.compactArrayLength(23);
-  const topics: ConsumerGroupPartitionMetadataValueTopicMetadata[] = [];
-  for (let i = 0; i < topicsLength; i++) topics.push(readConsumerGroupPartitionMetadataValueTopicMetadata(reader, version));
+  const topics: ConsumerGroupPartitionMetadataValueTopicMetadata[] = new Array(topicsLength);
+  for (let i = 0; i < topicsLength; i++) topics[i] = readConsumerGroupPartitionMetadataValueTopicMetadata(reader, version);
   reader.skipTags();
   return { topics };
 }

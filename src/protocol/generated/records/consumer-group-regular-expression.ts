@@ -41,8 +41,8 @@ export interface ConsumerGroupRegularExpressionValueInput {
 
 export function readConsumerGroupRegularExpressionValue(reader: Reader, _version: number): ConsumerGroupRegularExpressionValue {
   const topicsLength = reader.compactArrayLength(1);
-  const topics: string[] = [];
-  for (let i = 0; i < topicsLength; i++) topics.push(reader.compactString());
+  const topics: string[] = new Array(topicsLength);
+  for (let i = 0; i < topicsLength; i++) topics[i] = reader.compactString();
   const versionField = reader.int64();
   const timestamp = reader.int64();
   reader.skipTags();

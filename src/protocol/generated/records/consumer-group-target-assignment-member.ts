@@ -48,16 +48,16 @@ export interface ConsumerGroupTargetAssignmentMemberValueInput {
 function readConsumerGroupTargetAssignmentMemberValueTopicPartition(reader: Reader, _version: number): ConsumerGroupTargetAssignmentMemberValueTopicPartition {
   const topicId = reader.uuid();
   const partitionsLength = reader.compactArrayLength(4);
-  const partitions: number[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(reader.int32());
+  const partitions: number[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = reader.int32();
   reader.skipTags();
   return { topicId, partitions };
 }
 
 export function readConsumerGroupTargetAssignmentMemberValue(reader: Reader, version: number): ConsumerGroupTargetAssignmentMemberValue {
   const topicPartitionsLength = reader.compactArrayLength(18);
-  const topicPartitions: ConsumerGroupTargetAssignmentMemberValueTopicPartition[] = [];
-  for (let i = 0; i < topicPartitionsLength; i++) topicPartitions.push(readConsumerGroupTargetAssignmentMemberValueTopicPartition(reader, version));
+  const topicPartitions: ConsumerGroupTargetAssignmentMemberValueTopicPartition[] = new Array(topicPartitionsLength);
+  for (let i = 0; i < topicPartitionsLength; i++) topicPartitions[i] = readConsumerGroupTargetAssignmentMemberValueTopicPartition(reader, version);
   reader.skipTags();
   return { topicPartitions };
 }

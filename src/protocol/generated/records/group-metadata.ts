@@ -88,8 +88,8 @@ export function readGroupMetadataValue(reader: Reader, version: number): GroupMe
   const leader = flexible ? reader.compactNullableString() : reader.nullableString();
   const currentStateTimestamp = version >= 2 ? reader.int64() : -1;
   const membersLength = flexible ? reader.compactArrayLength(15) : reader.arrayLength(15);
-  const members: GroupMetadataValueMemberMetadata[] = [];
-  for (let i = 0; i < membersLength; i++) members.push(readGroupMetadataValueMemberMetadata(reader, version));
+  const members: GroupMetadataValueMemberMetadata[] = new Array(membersLength);
+  for (let i = 0; i < membersLength; i++) members[i] = readGroupMetadataValueMemberMetadata(reader, version);
   if (flexible) reader.skipTags();
   return { protocolType, generation, protocol, leader, currentStateTimestamp, members };
 }

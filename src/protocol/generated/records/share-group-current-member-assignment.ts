@@ -54,8 +54,8 @@ export interface ShareGroupCurrentMemberAssignmentValueInput {
 function readShareGroupCurrentMemberAssignmentValueTopicPartitions(reader: Reader, _version: number): ShareGroupCurrentMemberAssignmentValueTopicPartitions {
   const topicId = reader.uuid();
   const partitionsLength = reader.compactArrayLength(4);
-  const partitions: number[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(reader.int32());
+  const partitions: number[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = reader.int32();
   reader.skipTags();
   return { topicId, partitions };
 }
@@ -65,8 +65,8 @@ export function readShareGroupCurrentMemberAssignmentValue(reader: Reader, versi
   const previousMemberEpoch = reader.int32();
   const state = reader.int8();
   const assignedPartitionsLength = reader.compactArrayLength(18);
-  const assignedPartitions: ShareGroupCurrentMemberAssignmentValueTopicPartitions[] = [];
-  for (let i = 0; i < assignedPartitionsLength; i++) assignedPartitions.push(readShareGroupCurrentMemberAssignmentValueTopicPartitions(reader, version));
+  const assignedPartitions: ShareGroupCurrentMemberAssignmentValueTopicPartitions[] = new Array(assignedPartitionsLength);
+  for (let i = 0; i < assignedPartitionsLength; i++) assignedPartitions[i] = readShareGroupCurrentMemberAssignmentValueTopicPartitions(reader, version);
   reader.skipTags();
   return { memberEpoch, previousMemberEpoch, state, assignedPartitions };
 }

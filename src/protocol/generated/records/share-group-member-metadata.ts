@@ -46,8 +46,8 @@ export function readShareGroupMemberMetadataValue(reader: Reader, _version: numb
   const clientId = reader.compactString();
   const clientHost = reader.compactString();
   const subscribedTopicNamesLength = reader.compactArrayLength(1);
-  const subscribedTopicNames: string[] = [];
-  for (let i = 0; i < subscribedTopicNamesLength; i++) subscribedTopicNames.push(reader.compactString());
+  const subscribedTopicNames: string[] = new Array(subscribedTopicNamesLength);
+  for (let i = 0; i < subscribedTopicNamesLength; i++) subscribedTopicNames[i] = reader.compactString();
   reader.skipTags();
   return { rackId, clientId, clientHost, subscribedTopicNames };
 }

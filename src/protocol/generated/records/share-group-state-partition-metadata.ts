@@ -61,8 +61,8 @@ function readShareGroupStatePartitionMetadataValueTopicPartitionsInfo(reader: Re
   const topicId = reader.uuid();
   const topicName = reader.compactString();
   const partitionsLength = reader.compactArrayLength(4);
-  const partitions: number[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(reader.int32());
+  const partitions: number[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = reader.int32();
   reader.skipTags();
   return { topicId, topicName, partitions };
 }
@@ -76,14 +76,14 @@ function readShareGroupStatePartitionMetadataValueTopicInfo(reader: Reader, _ver
 
 export function readShareGroupStatePartitionMetadataValue(reader: Reader, version: number): ShareGroupStatePartitionMetadataValue {
   const initializingTopicsLength = reader.compactArrayLength(19);
-  const initializingTopics: ShareGroupStatePartitionMetadataValueTopicPartitionsInfo[] = [];
-  for (let i = 0; i < initializingTopicsLength; i++) initializingTopics.push(readShareGroupStatePartitionMetadataValueTopicPartitionsInfo(reader, version));
+  const initializingTopics: ShareGroupStatePartitionMetadataValueTopicPartitionsInfo[] = new Array(initializingTopicsLength);
+  for (let i = 0; i < initializingTopicsLength; i++) initializingTopics[i] = readShareGroupStatePartitionMetadataValueTopicPartitionsInfo(reader, version);
   const initializedTopicsLength = reader.compactArrayLength(19);
-  const initializedTopics: ShareGroupStatePartitionMetadataValueTopicPartitionsInfo[] = [];
-  for (let i = 0; i < initializedTopicsLength; i++) initializedTopics.push(readShareGroupStatePartitionMetadataValueTopicPartitionsInfo(reader, version));
+  const initializedTopics: ShareGroupStatePartitionMetadataValueTopicPartitionsInfo[] = new Array(initializedTopicsLength);
+  for (let i = 0; i < initializedTopicsLength; i++) initializedTopics[i] = readShareGroupStatePartitionMetadataValueTopicPartitionsInfo(reader, version);
   const deletingTopicsLength = reader.compactArrayLength(18);
-  const deletingTopics: ShareGroupStatePartitionMetadataValueTopicInfo[] = [];
-  for (let i = 0; i < deletingTopicsLength; i++) deletingTopics.push(readShareGroupStatePartitionMetadataValueTopicInfo(reader, version));
+  const deletingTopics: ShareGroupStatePartitionMetadataValueTopicInfo[] = new Array(deletingTopicsLength);
+  for (let i = 0; i < deletingTopicsLength; i++) deletingTopics[i] = readShareGroupStatePartitionMetadataValueTopicInfo(reader, version);
   reader.skipTags();
   return { initializingTopics, initializedTopics, deletingTopics };
 }

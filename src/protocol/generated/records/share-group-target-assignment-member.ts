@@ -48,16 +48,16 @@ export interface ShareGroupTargetAssignmentMemberValueInput {
 function readShareGroupTargetAssignmentMemberValueTopicPartition(reader: Reader, _version: number): ShareGroupTargetAssignmentMemberValueTopicPartition {
   const topicId = reader.uuid();
   const partitionsLength = reader.compactArrayLength(4);
-  const partitions: number[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(reader.int32());
+  const partitions: number[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = reader.int32();
   reader.skipTags();
   return { topicId, partitions };
 }
 
 export function readShareGroupTargetAssignmentMemberValue(reader: Reader, version: number): ShareGroupTargetAssignmentMemberValue {
   const topicPartitionsLength = reader.compactArrayLength(18);
-  const topicPartitions: ShareGroupTargetAssignmentMemberValueTopicPartition[] = [];
-  for (let i = 0; i < topicPartitionsLength; i++) topicPartitions.push(readShareGroupTargetAssignmentMemberValueTopicPartition(reader, version));
+  const topicPartitions: ShareGroupTargetAssignmentMemberValueTopicPartition[] = new Array(topicPartitionsLength);
+  for (let i = 0; i < topicPartitionsLength; i++) topicPartitions[i] = readShareGroupTargetAssignmentMemberValueTopicPartition(reader, version);
   reader.skipTags();
   return { topicPartitions };
 }

@@ -84,8 +84,8 @@ export function readShareSnapshotValue(reader: Reader, version: number): ShareSn
   const createTimestamp = reader.int64();
   const writeTimestamp = reader.int64();
   const stateBatchesLength = reader.compactArrayLength(20);
-  const stateBatches: ShareSnapshotValueStateBatch[] = [];
-  for (let i = 0; i < stateBatchesLength; i++) stateBatches.push(readShareSnapshotValueStateBatch(reader, version));
+  const stateBatches: ShareSnapshotValueStateBatch[] = new Array(stateBatchesLength);
+  for (let i = 0; i < stateBatchesLength; i++) stateBatches[i] = readShareSnapshotValueStateBatch(reader, version);
   let deliveryCompleteCount: number = -1;
   for (let tags = reader.tagCount(); tags > 0; tags--) {
     const tag = reader.uvarint();

@@ -75,8 +75,8 @@ export function readShareUpdateValue(reader: Reader, version: number): ShareUpda
   const leaderEpoch = reader.int32();
   const startOffset = reader.int64();
   const stateBatchesLength = reader.compactArrayLength(20);
-  const stateBatches: ShareUpdateValueStateBatch[] = [];
-  for (let i = 0; i < stateBatchesLength; i++) stateBatches.push(readShareUpdateValueStateBatch(reader, version));
+  const stateBatches: ShareUpdateValueStateBatch[] = new Array(stateBatchesLength);
+  for (let i = 0; i < stateBatchesLength; i++) stateBatches[i] = readShareUpdateValueStateBatch(reader, version);
   let deliveryCompleteCount: number = -1;
   for (let tags = reader.tagCount(); tags > 0; tags--) {
     const tag = reader.uvarint();

@@ -66,8 +66,8 @@ export interface StreamsGroupCurrentMemberAssignmentValueInput {
 function readStreamsGroupCurrentMemberAssignmentValueTaskIds(reader: Reader, _version: number): StreamsGroupCurrentMemberAssignmentValueTaskIds {
   const subtopologyId = reader.compactString();
   const partitionsLength = reader.compactArrayLength(4);
-  const partitions: number[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(reader.int32());
+  const partitions: number[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = reader.int32();
   let assignmentEpochs: number[] | null = [];
   for (let tags = reader.tagCount(); tags > 0; tags--) {
     const tag = reader.uvarint();
@@ -75,8 +75,8 @@ function readStreamsGroupCurrentMemberAssignmentValueTaskIds(reader: Reader, _ve
     switch (tag) {
       case 0: {
         const assignmentEpochsLength = reader.compactNullableArrayLength(4);
-        assignmentEpochs = assignmentEpochsLength < 0 ? null : [];
-        for (let i = 0; i < assignmentEpochsLength; i++) assignmentEpochs!.push(reader.int32());
+        assignmentEpochs = assignmentEpochsLength < 0 ? null : new Array(assignmentEpochsLength);
+        for (let i = 0; i < assignmentEpochsLength; i++) assignmentEpochs![i] = reader.int32();
         break;
       }
       default:
@@ -92,23 +92,23 @@ export function readStreamsGroupCurrentMemberAssignmentValue(reader: Reader, ver
   const previousMemberEpoch = reader.int32();
   const state = reader.int8();
   const activeTasksLength = reader.compactArrayLength(3);
-  const activeTasks: StreamsGroupCurrentMemberAssignmentValueTaskIds[] = [];
-  for (let i = 0; i < activeTasksLength; i++) activeTasks.push(readStreamsGroupCurrentMemberAssignmentValueTaskIds(reader, version));
+  const activeTasks: StreamsGroupCurrentMemberAssignmentValueTaskIds[] = new Array(activeTasksLength);
+  for (let i = 0; i < activeTasksLength; i++) activeTasks[i] = readStreamsGroupCurrentMemberAssignmentValueTaskIds(reader, version);
   const standbyTasksLength = reader.compactArrayLength(3);
-  const standbyTasks: StreamsGroupCurrentMemberAssignmentValueTaskIds[] = [];
-  for (let i = 0; i < standbyTasksLength; i++) standbyTasks.push(readStreamsGroupCurrentMemberAssignmentValueTaskIds(reader, version));
+  const standbyTasks: StreamsGroupCurrentMemberAssignmentValueTaskIds[] = new Array(standbyTasksLength);
+  for (let i = 0; i < standbyTasksLength; i++) standbyTasks[i] = readStreamsGroupCurrentMemberAssignmentValueTaskIds(reader, version);
   const warmupTasksLength = reader.compactArrayLength(3);
-  const warmupTasks: StreamsGroupCurrentMemberAssignmentValueTaskIds[] = [];
-  for (let i = 0; i < warmupTasksLength; i++) warmupTasks.push(readStreamsGroupCurrentMemberAssignmentValueTaskIds(reader, version));
+  const warmupTasks: StreamsGroupCurrentMemberAssignmentValueTaskIds[] = new Array(warmupTasksLength);
+  for (let i = 0; i < warmupTasksLength; i++) warmupTasks[i] = readStreamsGroupCurrentMemberAssignmentValueTaskIds(reader, version);
   const activeTasksPendingRevocationLength = reader.compactArrayLength(3);
-  const activeTasksPendingRevocation: StreamsGroupCurrentMemberAssignmentValueTaskIds[] = [];
-  for (let i = 0; i < activeTasksPendingRevocationLength; i++) activeTasksPendingRevocation.push(readStreamsGroupCurrentMemberAssignmentValueTaskIds(reader, version));
+  const activeTasksPendingRevocation: StreamsGroupCurrentMemberAssignmentValueTaskIds[] = new Array(activeTasksPendingRevocationLength);
+  for (let i = 0; i < activeTasksPendingRevocationLength; i++) activeTasksPendingRevocation[i] = readStreamsGroupCurrentMemberAssignmentValueTaskIds(reader, version);
   const standbyTasksPendingRevocationLength = reader.compactArrayLength(3);
-  const standbyTasksPendingRevocation: StreamsGroupCurrentMemberAssignmentValueTaskIds[] = [];
-  for (let i = 0; i < standbyTasksPendingRevocationLength; i++) standbyTasksPendingRevocation.push(readStreamsGroupCurrentMemberAssignmentValueTaskIds(reader, version));
+  const standbyTasksPendingRevocation: StreamsGroupCurrentMemberAssignmentValueTaskIds[] = new Array(standbyTasksPendingRevocationLength);
+  for (let i = 0; i < standbyTasksPendingRevocationLength; i++) standbyTasksPendingRevocation[i] = readStreamsGroupCurrentMemberAssignmentValueTaskIds(reader, version);
   const warmupTasksPendingRevocationLength = reader.compactArrayLength(3);
-  const warmupTasksPendingRevocation: StreamsGroupCurrentMemberAssignmentValueTaskIds[] = [];
-  for (let i = 0; i < warmupTasksPendingRevocationLength; i++) warmupTasksPendingRevocation.push(readStreamsGroupCurrentMemberAssignmentValueTaskIds(reader, version));
+  const warmupTasksPendingRevocation: StreamsGroupCurrentMemberAssignmentValueTaskIds[] = new Array(warmupTasksPendingRevocationLength);
+  for (let i = 0; i < warmupTasksPendingRevocationLength; i++) warmupTasksPendingRevocation[i] = readStreamsGroupCurrentMemberAssignmentValueTaskIds(reader, version);
   reader.skipTags();
   return { memberEpoch, previousMemberEpoch, state, activeTasks, standbyTasks, warmupTasks, activeTasksPendingRevocation, standbyTasksPendingRevocation, warmupTasksPendingRevocation };
 }

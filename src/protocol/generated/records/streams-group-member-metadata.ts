@@ -95,8 +95,8 @@ export function readStreamsGroupMemberMetadataValue(reader: Reader, version: num
   const processId = reader.compactString();
   const userEndpoint = reader.structPresent() ? readStreamsGroupMemberMetadataValueEndpoint(reader, version) : null;
   const clientTagsLength = reader.compactArrayLength(3);
-  const clientTags: StreamsGroupMemberMetadataValueKeyValue[] = [];
-  for (let i = 0; i < clientTagsLength; i++) clientTags.push(readStreamsGroupMemberMetadataValueKeyValue(reader, version));
+  const clientTags: StreamsGroupMemberMetadataValueKeyValue[] = new Array(clientTagsLength);
+  for (let i = 0; i < clientTagsLength; i++) clientTags[i] = readStreamsGroupMemberMetadataValueKeyValue(reader, version);
   reader.skipTags();
   return { instanceId, rackId, clientId, clientHost, rebalanceTimeoutMs, topologyEpoch, processId, userEndpoint, clientTags };
 }

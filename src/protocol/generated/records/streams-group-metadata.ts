@@ -75,8 +75,8 @@ export function readStreamsGroupMetadataValue(reader: Reader, version: number): 
       }
       case 1: {
         const lastAssignmentConfigsLength = reader.compactNullableArrayLength(3);
-        lastAssignmentConfigs = lastAssignmentConfigsLength < 0 ? null : [];
-        for (let i = 0; i < lastAssignmentConfigsLength; i++) lastAssignmentConfigs!.push(readStreamsGroupMetadataValueLastAssignmentConfig(reader, version));
+        lastAssignmentConfigs = lastAssignmentConfigsLength < 0 ? null : new Array(lastAssignmentConfigsLength);
+        for (let i = 0; i < lastAssignmentConfigsLength; i++) lastAssignmentConfigs![i] = readStreamsGroupMetadataValueLastAssignmentConfig(reader, version);
         break;
       }
       case 2: {

@@ -52,22 +52,22 @@ export interface StreamsGroupTargetAssignmentMemberValueInput {
 function readStreamsGroupTargetAssignmentMemberValueTaskIds(reader: Reader, _version: number): StreamsGroupTargetAssignmentMemberValueTaskIds {
   const subtopologyId = reader.compactString();
   const partitionsLength = reader.compactArrayLength(4);
-  const partitions: number[] = [];
-  for (let i = 0; i < partitionsLength; i++) partitions.push(reader.int32());
+  const partitions: number[] = new Array(partitionsLength);
+  for (let i = 0; i < partitionsLength; i++) partitions[i] = reader.int32();
   reader.skipTags();
   return { subtopologyId, partitions };
 }
 
 export function readStreamsGroupTargetAssignmentMemberValue(reader: Reader, version: number): StreamsGroupTargetAssignmentMemberValue {
   const activeTasksLength = reader.compactArrayLength(3);
-  const activeTasks: StreamsGroupTargetAssignmentMemberValueTaskIds[] = [];
-  for (let i = 0; i < activeTasksLength; i++) activeTasks.push(readStreamsGroupTargetAssignmentMemberValueTaskIds(reader, version));
+  const activeTasks: StreamsGroupTargetAssignmentMemberValueTaskIds[] = new Array(activeTasksLength);
+  for (let i = 0; i < activeTasksLength; i++) activeTasks[i] = readStreamsGroupTargetAssignmentMemberValueTaskIds(reader, version);
   const standbyTasksLength = reader.compactArrayLength(3);
-  const standbyTasks: StreamsGroupTargetAssignmentMemberValueTaskIds[] = [];
-  for (let i = 0; i < standbyTasksLength; i++) standbyTasks.push(readStreamsGroupTargetAssignmentMemberValueTaskIds(reader, version));
+  const standbyTasks: StreamsGroupTargetAssignmentMemberValueTaskIds[] = new Array(standbyTasksLength);
+  for (let i = 0; i < standbyTasksLength; i++) standbyTasks[i] = readStreamsGroupTargetAssignmentMemberValueTaskIds(reader, version);
   const warmupTasksLength = reader.compactArrayLength(3);
-  const warmupTasks: StreamsGroupTargetAssignmentMemberValueTaskIds[] = [];
-  for (let i = 0; i < warmupTasksLength; i++) warmupTasks.push(readStreamsGroupTargetAssignmentMemberValueTaskIds(reader, version));
+  const warmupTasks: StreamsGroupTargetAssignmentMemberValueTaskIds[] = new Array(warmupTasksLength);
+  for (let i = 0; i < warmupTasksLength; i++) warmupTasks[i] = readStreamsGroupTargetAssignmentMemberValueTaskIds(reader, version);
   reader.skipTags();
   return { activeTasks, standbyTasks, warmupTasks };
 }

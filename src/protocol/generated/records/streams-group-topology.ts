@@ -101,22 +101,22 @@ function readStreamsGroupTopologyValueTopicInfo(reader: Reader, version: number)
   const partitions = reader.int32();
   const replicationFactor = reader.int16();
   const topicConfigsLength = reader.compactArrayLength(3);
-  const topicConfigs: StreamsGroupTopologyValueTopicConfig[] = [];
-  for (let i = 0; i < topicConfigsLength; i++) topicConfigs.push(readStreamsGroupTopologyValueTopicConfig(reader, version));
+  const topicConfigs: StreamsGroupTopologyValueTopicConfig[] = new Array(topicConfigsLength);
+  for (let i = 0; i < topicConfigsLength; i++) topicConfigs[i] = readStreamsGroupTopologyValueTopicConfig(reader, version);
   reader.skipTags();
   return { name, partitions, replicationFactor, topicConfigs };
 }
 
 function readStreamsGroupTopologyValueCopartitionGroup(reader: Reader, _version: number): StreamsGroupTopologyValueCopartitionGroup {
   const sourceTopicsLength = reader.compactArrayLength(2);
-  const sourceTopics: number[] = [];
-  for (let i = 0; i < sourceTopicsLength; i++) sourceTopics.push(reader.int16());
+  const sourceTopics: number[] = new Array(sourceTopicsLength);
+  for (let i = 0; i < sourceTopicsLength; i++) sourceTopics[i] = reader.int16();
   const sourceTopicRegexLength = reader.compactArrayLength(2);
-  const sourceTopicRegex: number[] = [];
-  for (let i = 0; i < sourceTopicRegexLength; i++) sourceTopicRegex.push(reader.int16());
+  const sourceTopicRegex: number[] = new Array(sourceTopicRegexLength);
+  for (let i = 0; i < sourceTopicRegexLength; i++) sourceTopicRegex[i] = reader.int16();
   const repartitionSourceTopicsLength = reader.compactArrayLength(2);
-  const repartitionSourceTopics: number[] = [];
-  for (let i = 0; i < repartitionSourceTopicsLength; i++) repartitionSourceTopics.push(reader.int16());
+  const repartitionSourceTopics: number[] = new Array(repartitionSourceTopicsLength);
+  for (let i = 0; i < repartitionSourceTopicsLength; i++) repartitionSourceTopics[i] = reader.int16();
   reader.skipTags();
   return { sourceTopics, sourceTopicRegex, repartitionSourceTopics };
 }
@@ -124,23 +124,23 @@ function readStreamsGroupTopologyValueCopartitionGroup(reader: Reader, _version:
 function readStreamsGroupTopologyValueSubtopology(reader: Reader, version: number): StreamsGroupTopologyValueSubtopology {
   const subtopologyId = reader.compactString();
   const sourceTopicsLength = reader.compactArrayLength(1);
-  const sourceTopics: string[] = [];
-  for (let i = 0; i < sourceTopicsLength; i++) sourceTopics.push(reader.compactString());
+  const sourceTopics: string[] = new Array(sourceTopicsLength);
+  for (let i = 0; i < sourceTopicsLength; i++) sourceTopics[i] = reader.compactString();
   const sourceTopicRegexLength = reader.compactArrayLength(1);
-  const sourceTopicRegex: string[] = [];
-  for (let i = 0; i < sourceTopicRegexLength; i++) sourceTopicRegex.push(reader.compactString());
+  const sourceTopicRegex: string[] = new Array(sourceTopicRegexLength);
+  for (let i = 0; i < sourceTopicRegexLength; i++) sourceTopicRegex[i] = reader.compactString();
   const stateChangelogTopicsLength = reader.compactArrayLength(9);
-  const stateChangelogTopics: StreamsGroupTopologyValueTopicInfo[] = [];
-  for (let i = 0; i < stateChangelogTopicsLength; i++) stateChangelogTopics.push(readStreamsGroupTopologyValueTopicInfo(reader, version));
+  const stateChangelogTopics: StreamsGroupTopologyValueTopicInfo[] = new Array(stateChangelogTopicsLength);
+  for (let i = 0; i < stateChangelogTopicsLength; i++) stateChangelogTopics[i] = readStreamsGroupTopologyValueTopicInfo(reader, version);
   const repartitionSinkTopicsLength = reader.compactArrayLength(1);
-  const repartitionSinkTopics: string[] = [];
-  for (let i = 0; i < repartitionSinkTopicsLength; i++) repartitionSinkTopics.push(reader.compactString());
+  const repartitionSinkTopics: string[] = new Array(repartitionSinkTopicsLength);
+  for (let i = 0; i < repartitionSinkTopicsLength; i++) repartitionSinkTopics[i] = reader.compactString();
   const repartitionSourceTopicsLength = reader.compactArrayLength(9);
-  const repartitionSourceTopics: StreamsGroupTopologyValueTopicInfo[] = [];
-  for (let i = 0; i < repartitionSourceTopicsLength; i++) repartitionSourceTopics.push(readStreamsGroupTopologyValueTopicInfo(reader, version));
+  const repartitionSourceTopics: StreamsGroupTopologyValueTopicInfo[] = new Array(repartitionSourceTopicsLength);
+  for (let i = 0; i < repartitionSourceTopicsLength; i++) repartitionSourceTopics[i] = readStreamsGroupTopologyValueTopicInfo(reader, version);
   const copartitionGroupsLength = reader.compactArrayLength(4);
-  const copartitionGroups: StreamsGroupTopologyValueCopartitionGroup[] = [];
-  for (let i = 0; i < copartitionGroupsLength; i++) copartitionGroups.push(readStreamsGroupTopologyValueCopartitionGroup(reader, version));
+  const copartitionGroups: StreamsGroupTopologyValueCopartitionGroup[] = new Array(copartitionGroupsLength);
+  for (let i = 0; i < copartitionGroupsLength; i++) copartitionGroups[i] = readStreamsGroupTopologyValueCopartitionGroup(reader, version);
   reader.skipTags();
   return { subtopologyId, sourceTopics, sourceTopicRegex, stateChangelogTopics, repartitionSinkTopics, repartitionSourceTopics, copartitionGroups };
 }
@@ -148,8 +148,8 @@ function readStreamsGroupTopologyValueSubtopology(reader: Reader, version: numbe
 export function readStreamsGroupTopologyValue(reader: Reader, version: number): StreamsGroupTopologyValue {
   const epoch = reader.int32();
   const subtopologiesLength = reader.compactArrayLength(8);
-  const subtopologies: StreamsGroupTopologyValueSubtopology[] = [];
-  for (let i = 0; i < subtopologiesLength; i++) subtopologies.push(readStreamsGroupTopologyValueSubtopology(reader, version));
+  const subtopologies: StreamsGroupTopologyValueSubtopology[] = new Array(subtopologiesLength);
+  for (let i = 0; i < subtopologiesLength; i++) subtopologies[i] = readStreamsGroupTopologyValueSubtopology(reader, version);
   reader.skipTags();
   return { epoch, subtopologies };
 }

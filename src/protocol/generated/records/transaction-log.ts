@@ -70,8 +70,8 @@ function readTransactionLogValuePartitionsSchema(reader: Reader, version: number
   const flexible = version === 1;
   const topic = flexible ? reader.compactString() : reader.string();
   const partitionIdsLength = flexible ? reader.compactArrayLength(4) : reader.arrayLength(4);
-  const partitionIds: number[] = [];
-  for (let i = 0; i < partitionIdsLength; i++) partitionIds.push(reader.int32());
+  const partitionIds: number[] = new Array(partitionIdsLength);
+  for (let i = 0; i < partitionIdsLength; i++) partitionIds[i] = reader.int32();
   if (flexible) reader.skipTags();
   return { topic, partitionIds };
 }
@@ -83,8 +83,8 @@ export function readTransactionLogValue(reader: Reader, version: number): Transa
   const transactionTimeoutMs = reader.int32();
   const transactionStatus = reader.int8();
   const transactionPartitionsLength = flexible ? reader.compactNullableArrayLength(3) : reader.nullableArrayLength(3);
-  const transactionPartitions: TransactionLogValuePartitionsSchema[] | null = transactionPartitionsLength < 0 ? null : [];
-  for (let i = 0; i < transactionPartitionsLength; i++) transactionPartitions!.push(readTransactionLogValuePartitionsSchema(reader, version));
+  const transactionPartitions: TransactionLogValuePartitionsSchema[] | null = transactionPartitionsLength < 0 ? null : new Array(transactionPartitionsLength);
+  for (let i = 0; i < transactionPartitionsLength; i++) transactionPartitions![i] = readTransactionLogValuePartitionsSchema(reader, version);
   const transactionLastUpdateTimestampMs = reader.int64();
   const transactionStartTimestampMs = reader.int64();
   let previousProducerId: number = -1;
