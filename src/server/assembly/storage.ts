@@ -57,7 +57,7 @@ async function openFolders(context: NodeContext): Promise<StoragePart> {
     onFatal,
     walDisk: walDisk ?? disk,
     ...dependencies.walFolders,
-    ...(dataDir === undefined ? {} : { openFilesMax: openFilesMax() }),
+    ...(dataDir === undefined ? {} : { openFilesMax: openFilesMax(config.loops) }),
     openRemote: tiering?.openRemote,
     commitsLogStart: () => features.featureLevel >= SCALE_LEVEL,
     ...(defer === undefined ? {} : { defer }),
