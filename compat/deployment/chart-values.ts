@@ -111,3 +111,18 @@ test('pods get the label that asks for a workload identity on AKS, as text', () 
     .metadata;
   assert.deepEqual([labels['azure.workload.identity/use'], labels['app.kubernetes.io/managed-by']], ['true', 'Helm']);
 });
+
+test('the write-ahead log can have a claim of its own', () => {
+  const claims = (persistence: object): string[] =>
+    render({ persistence }, 'StatefulSet').spec.volumeClaimTemplates.map(
+      ({ metadata, spec }: Resource) => `${metadata.name} ${spec.resources.requests.storage} ${spec.storageClassName}`,
+    );
+  const wal = { size: '2Gi' };
+  assert.deepEqual(claims({ storageClass: 'a' }), ['data 100Gi a']);
+  assert.deepEqual(claims({ storageClass: 'a', wal }), ['data 100Gi a', 'wal 2Gi a']);
+  assert.deepEqual(claims({ wal: { ...wal, storageClass: 'b' } }), ['data 100Gi undefined', 'wal 2Gi b']);
+  assert.equal(variable({}, 'WAL_DIR'), undefined);
+  assert.equal(variable({ persistence: { wal } }, 'WAL_DIR'), '/wal');
+  assert.throws(() => claims({ wal: { storageClass: 'b' } }), /no effect/);
+  assert.throws(() => container({ persistence: { wal }, settings: { 'wal.dir': '/x' } }), /cannot be set/);
+});

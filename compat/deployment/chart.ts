@@ -148,9 +148,12 @@ withImage(import.meta.filename, (work) => {
     assert.match(kafkaTopics(addresses[2]!, first['admin.properties']!), /^kept$/m);
   });
 
-  test('a single node starts, restarts, and is joined by two more', { timeout }, async () => {
+  test('a single node with a claim for its WAL restarts, and is joined by two more, one of them twice', {
+    timeout,
+  }, async () => {
     await using running = new AsyncDisposableStack();
-    helm('install small', { replicas: 1 });
+    const persistence = { wal: { size: '1Gi' } };
+    helm('install small', { replicas: 1, persistence });
     const pod = podOf('small', 0);
     const first = running.use(pod.start());
     await first.started;
@@ -158,9 +161,18 @@ withImage(import.meta.filename, (work) => {
     assert.match(admin(pod, 'cluster status'), /small-0/);
     assert.equal(await first.stop(), 0);
     await running.use(pod.start()).started;
-    helm('upgrade small', { replicas: 3 });
-    await Promise.all([1, 2].map((id) => running.use(podOf('small', id).start()).started));
+    helm('upgrade small', { replicas: 3, persistence });
+    const joined = [1, 2].map((id) => running.use(podOf('small', id).start()));
+    await Promise.all(joined.map(({ started }) => started));
     assert.equal(admin(pod, 'consume kept'), 'before\n');
+    assert.match(admin(pod, 'cluster status'), /small-2/);
+    assert.match(pod.run(['ls', '/wal']), /^data-folder$/m);
+
+    admin(pod, 'cluster remove-node 2');
+    await joined[1]!.stop();
+    const again = podOf('small', 2);
+    await running.use(again.start()).started;
+    assert.match(again.run(['sh', '-c', 'ls /data/removed.*.kept/wal.dir']), /^data-folder$/m);
     assert.match(admin(pod, 'cluster status'), /small-2/);
   });
 

@@ -77,6 +77,11 @@ persistence:
   size: 100Gi
   # Default: the class of the cluster. Choose local or block storage: every acknowledgement waits for a write.
   storageClass: ""
+  # A second claim for the write-ahead log (wal.dir), such as 2Gi: see docs/kubernetes.md.
+  wal:
+    size: ""
+    # Default: the class above.
+    storageClass: ""
 
 # Below a memory limit of 4Gi, the defaults of buffers, search, SQL and Iceberg tables shrink with it: see docs/sizing.md.
 # Give a node at least 512Mi, and 1Gi with thousands of partitions.

@@ -1,5 +1,5 @@
 // Lets a node that was removed join again, if the chart wants it: moves its files into a folder that the server keeps for a day.
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { clusterStatus } from './status.mjs';
 
 /** Exists until all files are in it, so that the next start completes an interrupted move. */
@@ -23,6 +23,12 @@ if (existsSync(MOVING) || isRemoved()) {
   mkdirSync(MOVING, { recursive: true });
   for (const name of readdirSync('/data')) {
     if (name !== 'removed' && name !== 'lost+found') renameSync(`/data/${name}`, `${MOVING}/${name}`);
+  }
+  // The claim of `persistence.wal` is another file system.
+  for (const name of process.env.CHRONIK_WAL_DIR === '/wal' ? readdirSync('/wal') : []) {
+    if (name === 'lost+found') continue;
+    cpSync(`/wal/${name}`, `${MOVING}/wal.dir/${name}`, { recursive: true });
+    rmSync(`/wal/${name}`, { recursive: true });
   }
   const kept = `${MOVING}.${Date.now()}.kept`;
   renameSync(MOVING, kept);

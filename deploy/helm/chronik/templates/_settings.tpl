@@ -46,6 +46,7 @@
   "cluster.enabled" "true"
   "advertised.addr" (printf "$(POD_NAME).%s" (include "chronik.nodeDomain" .))
   "data.dir" "/data" -}}
+{{- if dig "wal" "size" "" .Values.persistence }}{{ $_ := set $own "wal.dir" "/wal" }}{{ end -}}
 {{- if .Values.zones.enabled }}{{ $_ := set $own "broker.rack.file" "/pod/rack" }}{{ end -}}
 {{- if .Values.external.addresses -}}
 {{- $_ := set $own "listeners" "PLAINTEXT://:9092,EXTERNAL://:9094" -}}

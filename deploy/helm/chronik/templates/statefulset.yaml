@@ -1,5 +1,7 @@
 {{- $name := include "chronik.name" . }}
 {{- $scheme := ternary "HTTPS" "HTTP" .Values.security.enabled }}
+{{- $wal := .Values.persistence.wal | default dict }}
+{{- if and $wal.storageClass (not $wal.size) }}{{ fail "persistence.wal.storageClass has no effect without persistence.wal.size" }}{{ end }}
 {{- $annotations := deepCopy (.Values.podAnnotations | default dict) }}
 {{- if .Values.external.addresses }}
 {{- /* Changed addresses restart the pods; added and removed ones do not. */}}
@@ -134,6 +136,9 @@ spec:
           securityContext: {{- include "chronik.containerSecurity" . | nindent 12 }}
           volumeMounts:
             - { name: data, mountPath: /data }
+            {{- if $wal.size }}
+            - { name: wal, mountPath: /wal }
+            {{- end }}
             - { name: temporary, mountPath: /tmp }
             - { name: scripts, mountPath: /etc/chronik/bin }
             - { name: pod, mountPath: /pod, readOnly: true }
@@ -179,3 +184,15 @@ spec:
         resources:
           requests:
             storage: {{ .Values.persistence.size }}
+    {{- if $wal.size }}
+    - metadata:
+        name: wal
+      spec:
+        accessModes: [ReadWriteOnce]
+        {{- with $wal.storageClass | default .Values.persistence.storageClass }}
+        storageClassName: {{ . }}
+        {{- end }}
+        resources:
+          requests:
+            storage: {{ $wal.size }}
+    {{- end }}
