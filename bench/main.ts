@@ -13,7 +13,8 @@ import { published, scenarios, WARM_UP_SECONDS } from './comparison/scenarios.ts
 import { SIDE_NAMES } from './comparison/sides.ts';
 
 const PUBLISHED_RESULTS = 'bench/results.json';
-const seconds = [...Object.values(WARM_UP_SECONDS), ...published.map((scenario) => scenario.seconds)];
+const warmUps = [...new Set(published.map(({ setup }) => setup))].map((setup) => WARM_UP_SECONDS[setup]);
+const seconds = [...warmUps, ...published.map((scenario) => scenario.seconds)];
 const minutes = Math.ceil(seconds.reduce((sum, each) => sum + each) / 60);
 
 const usage = `npm run bench -- [options] compares Chronik with Apache Kafka, in about ${minutes} minutes

@@ -1,3 +1,4 @@
+import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { secureNode } from '../../src/security/index.ts';
 import { freePort } from '../../test/support/free-port.ts';
@@ -8,7 +9,8 @@ import { temporaryDirectory } from '../../test/support/system/temporary.ts';
 import { separateNodes } from './distance.ts';
 import { mountLimitedDisk, verifyLimit } from './limited-disk.ts';
 
-export type SetupName = 'new node' | 'one node' | 'limited disk' | 'three nodes' | 'distant nodes' | 'growing cluster';
+export type SetupName =
+  'new node' | 'one node' | 'limited disk' | 'two limited disks' | 'three nodes' | 'distant nodes' | 'growing cluster';
 
 /** A running broker or cluster. */
 export interface Subject {
@@ -70,13 +72,22 @@ export class Setup {
         return this.#cluster(kind, path, changes);
       case 'growing cluster':
         return this.#cluster(kind, path, { ...changes, settings: { 'balancer.delay.ms': '2000' } }, 1);
-      case 'limited disk': {
-        const disk = mountLimitedDisk(path, (undo) => this.#undo.push(undo));
-        const { direct, buffered } = verifyLimit(disk);
-        this.#log(`  disk of ${kind}: dd writes ${direct} MB/s directly, and ${buffered} MB/s through the page cache`);
-        return this.#node(kind, disk, changes);
+      case 'limited disk':
+        return this.#node(kind, this.#limitedDisk(kind, path), changes);
+      case 'two limited disks': {
+        // Kafka has no write-ahead log, and keeps to one disk.
+        const settings = kind === 'kafka' ? {} : { 'wal.dir': this.#limitedDisk(kind, join(path, 'wal')) };
+        return this.#node(kind, this.#limitedDisk(kind, path), { ...changes, settings });
       }
     }
+  }
+
+  #limitedDisk(kind: BrokerKind, directory: string): string {
+    mkdirSync(directory, { recursive: true });
+    const disk = mountLimitedDisk(directory, (undo) => this.#undo.push(undo));
+    const { direct, buffered } = verifyLimit(disk);
+    this.#log(`  disk of ${kind}: dd writes ${direct} MB/s directly, and ${buffered} MB/s through the page cache`);
+    return disk;
   }
 
   close(): Promise<void> {
