@@ -84,6 +84,8 @@ export class Replica implements Witness {
   private deafTicks = 0;
   private readonly state = new AppliedState();
   private readonly calls = new ClientCalls();
+  /** The writes of `proposeStored`, which the core does not know as works. */
+  private readonly proposals = new WeakSet<AppendWork>();
   private awaitsWrite = false;
   private proposedChangeIndex: Index = 0;
   private isFailed = false;
@@ -282,12 +284,34 @@ export class Replica implements Witness {
         const payload = this.world.payloads.make(writeId, sizeBytes, this.storage!.nextOffset, this.node.term);
         const { caching } = this.world.plan.group;
         const isCacheable = caching !== undefined && !this.machine.random.permille(caching.syncedPermille);
-        const result = this.node.propose(payload, EntryKind.Data, isCacheable);
+        const result = this.propose(payload, isCacheable);
         this.note('propose', writeId, 0, 0, () => `${writeId} ${JSON.stringify(result)}`);
+        // The write of a stored proposal may have crashed the node.
+        if (!this.isRunning) return;
         if (result.outcome === 'refused') this.calls.answerWrite(writeId, 'refused');
         if (result.outcome === 'appended') this.calls.placeWrite(writeId, result.index, result.term);
       });
     });
+  }
+
+  private propose(data: Buffer, isCacheable: boolean): ProposeResult {
+    const { node } = this;
+    if (this.world.plan.group.storesProposals !== true || node.refusal(data.length) !== undefined)
+      return node.propose(data, EntryKind.Data, isCacheable);
+    const entry = { index: node.lastIndex + 1, term: node.term, kind: EntryKind.Data, data };
+    const mayWait = isCacheable && node.cachesNext;
+    const work = {
+      hardState: undefined,
+      mustSync: true,
+      mayWait,
+      snapshot: undefined,
+      entries: [entry],
+      responses: [],
+    };
+    node.proposeStored(entry, isCacheable);
+    this.proposals.add(work);
+    this.handOut(work, node);
+    return { outcome: 'appended', index: entry.index, term: entry.term };
   }
 
   /** Handles a client's linearizable read of the whole state. */
@@ -508,11 +532,11 @@ export class Replica implements Witness {
     if (isJoint) this.world.reach('a leader is elected in a joint configuration', this);
   }
 
-  private handOut(work: AppendWork, ready: Ready): void {
+  private handOut(work: AppendWork, { role }: Pick<Ready, 'role'>): void {
     const { entries, hardState } = work;
     this.note('append', entries[0]?.index ?? 0, entries.length, hardState?.term ?? 0, () => describeWork(work));
     if (this.isFailed) return;
-    this.world.checker.handedOut(this, work, ready.role);
+    this.world.checker.handedOut(this, work, role);
     if (work.snapshot !== undefined) this.world.reach('a snapshot is being installed', this);
     this.storage!.append(work);
   }
@@ -551,7 +575,10 @@ export class Replica implements Witness {
     if (isFirst && this.erasures > 0) this.world.reach('an erased replica gets its first entries', this);
     const { storageMode } = this.world.plan.group;
     if (work.snapshot !== undefined && work.snapshot.index > this.applied) this.install(work.snapshot);
-    if (storageMode !== 'responses') {
+    if (this.proposals.has(work)) {
+      const { index, term } = work.entries[0]!;
+      this.call(() => this.node.onStored(index, term));
+    } else if (storageMode !== 'responses') {
       this.call(() => {
         this.awaitsWrite = false;
         this.node.onAppended(work);

@@ -113,14 +113,11 @@ export class RecoveryCluster {
     const replica = this.replica(id, topic, partition) as RaftPartition;
     const step = replica.group.step.bind(replica.group);
     let mayEnd = false;
-    replica.group.step = (message, release) => {
-      if (mayEnd && replica.status.logEndOffset >= offset) {
-        release?.();
-        return;
-      }
+    replica.group.step = (message, memory) => {
+      if (mayEnd && replica.status.logEndOffset >= offset) return;
       const last = message.type === MessageType.Append ? message.entries.at(-1) : undefined;
       if (last?.kind === EntryKind.Data) mayEnd = mayBeLast(last.data);
-      step(message, release);
+      step(message, memory);
     };
   }
 

@@ -1,4 +1,4 @@
-import type { TransferableBuffer } from '../base/index.ts';
+import type { SharedBuffer } from '../base/index.ts';
 import type { AclOperation, AclResource } from './acl.ts';
 import type { Login } from './login.ts';
 
@@ -49,11 +49,8 @@ export interface RequestContext {
   readonly signal: AbortSignal;
   /** Closes the connection without responding to further requests. */
   readonly disconnect?: () => void;
-  /**
-   * The memory of the request, which a handler may take over if it keeps nearly all of it. Undefined if it can't be
-   * taken over.
-   */
-  readonly buffer?: TransferableBuffer | undefined;
+  /** The buffer of a request that appends records. It is reused after the response, unless the handler retains it. */
+  readonly memory?: SharedBuffer | undefined;
   /**
    * Lets the connection's next request for the same API begin before this one has its response. Produce calls it once
    * its batches have their position in the log.

@@ -74,14 +74,13 @@ export { joinedWorkerFile, packageFolder, workerFile } from './program-files.ts'
 export { ProtobufError, ProtobufReader } from './protobuf-reader.ts';
 export { type Random, randomBelow, systemRandom } from './random.ts';
 export { Rates } from './rates.ts';
-export { SmallCopies } from './small-copies.ts';
+export { SharedBuffer, SharedCopies } from './shared-buffer.ts';
 export { FairSteps, LongSteps, runInSteps, Steps } from './steps.ts';
 export { strictText } from './strict-text.ts';
 export type { Symptom, SymptomKind } from './symptom.ts';
 export { Thread } from './thread.ts';
 export { lowerThreadPriority } from './thread-priority.ts';
 export { TokenBucket } from './token-bucket.ts';
-export type { TransferableBuffer } from './transferable-buffer.ts';
 export { STEP_MS } from './turn-budget.ts';
 export { FlushQueue, TurnQueue } from './turn-queue.ts';
 export { newUuid, type Uuid, ZERO_UUID } from './uuid.ts';

@@ -8,6 +8,7 @@ import {
   inspectRecords,
   RecordsError,
   type RecordsFault,
+  RecordsInspector,
   type RecordsSummary,
   withDecompressed,
 } from '../protocol/index.ts';
@@ -91,6 +92,26 @@ export function checkBatch(batch: Buffer, terms: CheckTerms): BatchCheck {
   });
 }
 
+/** Checks batches on the event loop. For one that stays as it is, it allocates nothing. */
+export class BatchChecker {
+  readonly #inspector = new RecordsInspector();
+  #checked: { summary: RecordsSummary; codec: number; sizeBytes: number } | undefined;
+
+  /** See `checkBatch`. The result is valid until the next call. */
+  check(batch: Buffer, terms: CheckTerms): BatchCheck {
+    if (terms.recompression !== undefined) return checkBatch(batch, terms);
+    try {
+      const summary = this.#inspector.inspect(batch, 0, terms);
+      this.#checked ??= { summary, codec: 0, sizeBytes: 0 };
+      this.#checked.codec = batchHeader.compression(batch, 0);
+      this.#checked.sizeBytes = batch.length;
+      return this.#checked;
+    } catch (error) {
+      return faultOf(error);
+    }
+  }
+}
+
 function recordsOf(batch: Buffer): Buffer {
   return batch.subarray(batchHeader.HEADER_BYTES);
 }
@@ -99,7 +120,11 @@ function orFault<Result>(work: () => Result): Result | Fault {
   try {
     return work();
   } catch (error) {
-    if (!(error instanceof RecordsError)) throw error;
-    return { fault: error.fault, errorCode: error.errorCode, message: error.message };
+    return faultOf(error);
   }
+}
+
+function faultOf(error: unknown): Fault {
+  if (!(error instanceof RecordsError)) throw error;
+  return { fault: error.fault, errorCode: error.errorCode, message: error.message };
 }

@@ -14,11 +14,14 @@ import type { SegmentSet } from './segment/segment-set.ts';
 import { findMaxTimestamp, findTimestamp, type SearchedLog } from './segment/timestamp-search.ts';
 import type { SegmentAccess } from './segment-access.ts';
 import type { StoredRecords } from './stored-records.ts';
+import type { EntryMemory } from './tail/entry-memory.ts';
 import { holdEntries } from './tail/tail-entry.ts';
+import { readTail } from './tail/tail-read.ts';
 import { type LeaderEpoch, LogError, type Offset, type TimestampMs } from './types.ts';
 
 export interface LogReaderOptions extends EntryReaderOptions, SegmentReaderOptions {
   readonly clock: Clock;
+  readonly entryMemory: EntryMemory;
 }
 
 /** The parts of the log that is read. */
@@ -74,7 +77,7 @@ export class LogReader {
   }
 
   #readTail(request: LogReadRequest): LogRead {
-    const read = this.#entryLog.tail.read(request);
+    const read = readTail(this.#entryLog.tail, request, this.#options.entryMemory.pool);
     this.#options.metrics.readBytesFromMemory += read.sizeBytes;
     return orGap(request, read);
   }
@@ -124,7 +127,8 @@ export class LogReader {
     const { head } = state.remote;
     const request = { offset, endOffset, bytesMax: READ_BYTES_MAX, atLeastOneBatch: true };
     let read: LogRead | undefined;
-    if (tail.first !== undefined && tail.first.baseOffset <= offset) read = tail.read(request);
+    if (tail.first !== undefined && tail.first.baseOffset <= offset)
+      read = readTail(tail, request, this.#options.entryMemory.pool);
     else if (head !== undefined && head.startOffset <= offset && offset < head.endOffset) {
       await this.#stored.segments.prepare(offset, READ_BYTES_MAX);
       read = await this.#stored.segments.read(request, head.endOffset);

@@ -144,7 +144,7 @@ class NodeLogManager implements LogManager {
       writer,
       removals: this.#removals,
       damage: this.damage,
-      entryMemory: new EntryMemory(buffers),
+      entryMemory: new EntryMemory(buffers, tailBytesMax),
       indexCache: new IndexCache(tailBytesMax * INDEX_CACHE_SHARE),
       readAhead: new ReadAhead(clock, READ_AHEAD_CHUNKS_MAX),
       readBuffers: new ReadBuffers(disk, Math.ceil(readBuffersBytes / READ_BYTES_MAX), buffers),

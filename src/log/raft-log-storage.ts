@@ -1,5 +1,6 @@
+import type { SharedBuffer } from '../base/index.ts';
 import type { Entry, HardState, Index, MembershipConfig, ReplicaId, Term } from '../raft/index.ts';
-import type { LogError, LogId, Offset } from './types.ts';
+import type { LogError, LogId, Offset, TimestampMs } from './types.ts';
 
 /** Consecutive entries of all kinds. Their data are views, valid until `release`, which must be called exactly once. */
 export interface EntriesRead {
@@ -26,15 +27,10 @@ export interface LogProgress {
 
 export interface AppendOptions {
   /**
-   * True: the log keeps the entries' memory instead of copying it. Nobody may write to that memory before `onReleased`.
-   * The CRC is not checked again: the receiver has done that. A small entry keeps the whole buffer that it is part of.
+   * The log keeps entries that lie in this buffer there, instead of copying them, so nobody may change them any more.
+   * The caller holds the buffer during the call.
    */
-  readonly owned?: boolean;
-  /**
-   * With `owned`: called once, when neither the log nor its readers use the entries, so that their
-   * memory can be reused.
-   */
-  readonly onReleased?: (() => void) | undefined;
+  readonly memory?: SharedBuffer | undefined;
   /**
    * True: the write waits within the limits of the log's `writeCaching` setting, if it has that. Any other write of the
    * log, and `flushCached`, end the wait.
@@ -134,7 +130,7 @@ export interface RaftLogStorage {
    */
   entriesInMemory(from: Index, to: Index, bytesMax: number): readonly Entry[] | undefined;
   /**
-   * Keeps the bytes of `entries`, which come from `entriesInMemory`, until the returned function is called. Undefined
+   * Keeps the bytes of `entries`, which come from `entriesInMemory` or `propose`, until the returned function is called. Undefined
    * if none of them needs that.
    */
   hold(entries: readonly Entry[]): (() => void) | undefined;
@@ -163,14 +159,23 @@ export interface RaftLogStorage {
    *
    * Entries are contiguous. If the first index is at or below lastIndex, the log is truncated from there first;
    * truncating at or below the commit index fails an assertion. Data entries already have their final baseOffset and
-   * partitionLeaderEpoch. Bytes are copied unless they are `owned`. After a crash, the hard state is never there
-   * without the first of the entries.
+   * partitionLeaderEpoch, and their CRC is not checked again. After a crash, the hard state is never there without the
+   * first of the entries.
    *
    * Numbers increase; an append of nothing returns the previous number. An append is durable when `durableAppend` has
    * reached its number. So the owner completes the work of its Raft node in order, up to `durableAppend`: on each
    * `onDurable`, and immediately after an append of nothing.
    */
   append(entries: readonly Entry[], hardState?: HardState, options?: AppendOptions): number;
+  /**
+   * As `append`, for the next batch of a leader, whose epoch is the entry's term. Returns the entry in memory, for the
+   * Raft node. From time to time, the commit index is stored with it. The log must not have failed.
+   */
+  propose(batch: Buffer, memory: SharedBuffer | undefined, mayWait: boolean, nowMs: TimestampMs): Entry;
+  /** Number of the newest append. */
+  readonly lastAppend: number;
+  /** Size of the entries above the commit index. */
+  readonly uncommittedBytes: number;
   /**
    * After `onFailed` with 'disk-full': writes what is missing on disk, including entries that the other replicas
    * committed meanwhile. Resolves when the whole log is durable, so that a new Raft node can use it. Rejects with

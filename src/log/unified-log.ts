@@ -1,4 +1,4 @@
-import { type LogEvent, NO_ITEMS } from '../base/index.ts';
+import { type LogEvent, NO_ITEMS, type SharedBuffer } from '../base/index.ts';
 import { type Entry, EntryKind, type HardState, type Index, type MembershipConfig, type Term } from '../raft/index.ts';
 import type { CheckpointedLog } from './checkpoint/checkpoint-types.ts';
 import type { LogContext } from './context.ts';
@@ -117,6 +117,12 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
   get durableIndex(): Index {
     return this.entryLog.durableIndex;
   }
+  get lastAppend(): number {
+    return this.entryLog.lastAppend;
+  }
+  get uncommittedBytes(): number {
+    return this.entryLog.uncommittedBytes;
+  }
   get durableAppend(): number {
     return this.entryLog.durableAppend;
   }
@@ -153,7 +159,11 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
 
   append(entries: readonly Entry[], hardState?: HardState, options?: AppendOptions): number {
     const limits = options?.mayWait === true ? this.segments.settings.writeCaching : undefined;
-    return this.entryLog.append(entries, hardState, options, limits);
+    return this.entryLog.append(entries, hardState, options?.memory, limits);
+  }
+
+  propose(batch: Buffer, memory: SharedBuffer | undefined, mayWait: boolean, nowMs: TimestampMs): Entry {
+    return this.entryLog.propose(batch, memory, nowMs, mayWait ? this.segments.settings.writeCaching : undefined);
   }
 
   countAsLeader(): void {
@@ -543,11 +553,33 @@ export class UnifiedLog implements PartitionLog, CheckpointedLog, EntryLogEvents
 
   facts(): LogFacts {
     const { topic, topicId, partition } = this.id;
-    // Several spreads would take ten times as long, for each of thousands of logs in a checkpoint.
-    return Object.assign(
-      { number: this.number, topic, topicId, partition },
-      this.entryLog.facts(),
-      this.segments.facts(),
-    );
+    const entries = this.entryLog.facts();
+    const segments = this.segments.facts();
+    // Spreads or `Object.assign` would take ten times as long, for each of thousands of logs in a checkpoint.
+    return {
+      number: this.number,
+      topic,
+      topicId,
+      partition,
+      replicaId: entries.replicaId,
+      hardState: entries.hardState,
+      flushedIndex: entries.flushedIndex,
+      flushedTerm: entries.flushedTerm,
+      flushedOffset: entries.flushedOffset,
+      isReplacing: entries.isReplacing,
+      terms: entries.terms,
+      committedIndex: entries.committedIndex,
+      transactions: entries.transactions,
+      membership: entries.membership,
+      remote: entries.remote,
+      failure: entries.failure,
+      firstIndex: segments.firstIndex,
+      logStartOffset: segments.logStartOffset,
+      deletedOffset: segments.deletedOffset,
+      segments: segments.segments,
+      cleanOffset: segments.cleanOffset,
+      cleanCount: segments.cleanCount,
+      installCount: segments.installCount,
+    };
   }
 }

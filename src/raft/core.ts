@@ -81,14 +81,20 @@ export class Core {
     this.storage = storage;
     this.gate = gate;
     this.log = new RaftLog(storage, settings.applyBytesMax);
-    this.tracker = new Tracker(settings.inflightMessagesMax, settings.inflightBytesMax);
+    this.tracker = new Tracker(settings.id, settings.inflightMessagesMax, settings.inflightBytesMax);
     // Request ids must not repeat after a restart, because a response to the earlier request may still be on its way.
     this.reads = new ReadQueue(Math.floor(settings.random() * 2 ** 48));
   }
 
   /** This replica's progress as a member; undefined if it is none. */
   get self(): Progress | undefined {
-    return this.member(this.id, this.replicaId);
+    const { own } = this.tracker;
+    return own !== undefined && this.rules.isSameReplica(own.replicaId, this.replicaId) ? own : undefined;
+  }
+
+  /** Whether the storage has a work or a stored proposal that is not durable. */
+  get isWriting(): boolean {
+    return this.worksOutstanding > 0 || this.log.isWriting;
   }
 
   /** The progress of a replica; undefined if it is no member, even if another one on its node is. */

@@ -3,7 +3,7 @@ import { EntryRing, entrySizeBytes } from './entry-ring.ts';
 import { Inflights } from './inflights.ts';
 import type { Snapshot } from './message-types.ts';
 import type { Storage } from './storage.ts';
-import type { Entry, Index, Term } from './types.ts';
+import { type Entry, EntryKind, type Index, type Term } from './types.ts';
 
 const NO_ENTRIES: readonly Entry[] = [];
 
@@ -22,8 +22,12 @@ export class RaftLog {
   #committed: Index;
   #applying: Index;
   #applied: Index;
-  /** Batches that were handed out for applying. */
-  readonly #applyWindow: Inflights;
+  /** No entry after this index changes the membership. */
+  #lastChange: Index;
+  /** Term of the last durable entry; -1 while the storage must be asked. */
+  #durableTerm: Term = -1;
+  /** Batches that were handed out for applying. Created with the first. */
+  #applyWindow: Inflights | undefined;
   readonly #applyBytesMax: number;
   /** The last batch was cut short by the limit: no further one until a batch is applied. */
   #applyPaused = false;
@@ -41,7 +45,7 @@ export class RaftLog {
     this.#applying = this.#committed;
     this.#applied = this.#committed;
     this.#applyBytesMax = applyBytesMax;
-    this.#applyWindow = new Inflights(Number.MAX_SAFE_INTEGER, applyBytesMax);
+    this.#lastChange = storage.lastIndex;
   }
 
   get committed(): Index {
@@ -83,7 +87,7 @@ export class RaftLog {
   term(index: Index): Term | undefined {
     if (index >= this.#unstable.first) return index < this.#unstable.end ? this.#unstable.at(index).term : undefined;
     if (this.#snapshot !== undefined) return index === this.#snapshot.index ? this.#snapshot.term : undefined;
-    return this.#storage.term(index);
+    return index === this.#unstable.first - 1 && this.#durableTerm >= 0 ? this.#durableTerm : this.#storage.term(index);
   }
 
   matches(index: Index, term: Term): boolean {
@@ -93,12 +97,20 @@ export class RaftLog {
   /** Adds an entry at the end. */
   append(entry: Entry): void {
     assert(entry.index === this.#unstable.end, 'an entry is appended at the end of the log');
+    if (entry.kind === EntryKind.ConfChange) this.#lastChange = entry.index;
     this.#unstable.push(entry);
+  }
+
+  /** The storage has the last entry already, and all before it. */
+  handOutLast(): void {
+    assert(this.#handedOut === this.lastIndex, 'entries reach the storage in order');
+    this.#handedOut++;
   }
 
   /** Removes all entries from `index` on, but never committed ones (paper, 5.4: committed entries stay). */
   truncateFrom(index: Index): void {
     assert(index > this.#committed, 'a committed entry is never truncated');
+    this.#durableTerm = -1;
     if (index < this.#unstable.first) this.#unstable.reset(index);
     else this.#unstable.truncateFrom(index);
     this.#handedOut = Math.min(this.#handedOut, index);
@@ -171,6 +183,11 @@ export class RaftLog {
     return this.#snapshot !== undefined && !this.#snapshotHandedOut;
   }
 
+  /** Whether entries were handed out, and are not durable. */
+  get isWriting(): boolean {
+    return this.#unstable.first < this.#handedOut;
+  }
+
   /** Whether entries wait for the storage, handed out or not. */
   get hasUnstableEntries(): boolean {
     return this.#unstable.count > 0;
@@ -201,6 +218,7 @@ export class RaftLog {
     if (index < this.#unstable.first || index >= this.#unstable.end) return;
     if (this.#unstable.at(index).term !== term) return;
     this.#unstable.dropUpTo(index);
+    this.#durableTerm = term;
     this.#handedOut = Math.max(this.#handedOut, this.#unstable.first);
   }
 
@@ -216,6 +234,7 @@ export class RaftLog {
     this.#snapshot = snapshot;
     this.#snapshotHandedOut = false;
     this.#unstable.reset(snapshot.index + 1);
+    this.#durableTerm = -1;
     this.#handedOut = snapshot.index + 1;
     this.#committed = snapshot.index;
     this.forgetSlice();
@@ -242,9 +261,14 @@ export class RaftLog {
     return Math.min(this.#committed, this.durableIndex);
   }
 
+  /** Whether an entry that is not applied may change the membership. */
+  get mayHaveUnappliedChange(): boolean {
+    return this.#lastChange > this.#applied;
+  }
+
   /** Bytes that can still be handed out for applying. */
   get applyBytesLeft(): number {
-    return this.#applyBytesMax - this.#applyWindow.bytes;
+    return this.#applyBytesMax - (this.#applyWindow?.bytes ?? 0);
   }
 
   /** Records that `entries` were handed out for applying. Returns their payload bytes. */
@@ -257,6 +281,7 @@ export class RaftLog {
     }
     const last = entries[entries.length - 1]!.index;
     this.#applying = last;
+    this.#applyWindow ??= new Inflights(Number.MAX_SAFE_INTEGER, this.#applyBytesMax);
     this.#applyWindow.add(last, sizeBytes);
     this.#applyPaused = this.#applyWindow.full || last < this.#appliableIndex;
     return payloadBytes;
@@ -272,7 +297,7 @@ export class RaftLog {
     if (index < this.#applied) return;
     this.#applied = index;
     this.#applying = Math.max(this.#applying, index);
-    this.#applyWindow.freeUpTo(index);
-    this.#applyPaused = this.#applyWindow.full;
+    this.#applyWindow?.freeUpTo(index);
+    this.#applyPaused = this.#applyWindow?.full === true;
   }
 }

@@ -9,21 +9,36 @@ import { applyConfChange } from './membership.ts';
 import type { ConfChange, MembershipConfig } from './membership-types.ts';
 import type { Message } from './message-types.ts';
 import { Output } from './output.ts';
-import { propose, proposeBatch, proposeConfChange } from './proposals.ts';
+import { propose, proposeBatch, proposeConfChange, proposeStored, refusalReason } from './proposals.ts';
 import { wake } from './quiescence.ts';
-import type { PeerStatus, PeerView, ProposeResult, RaftNode, RaftStatus, ReadResult } from './raft-node.ts';
+import type {
+  PeerStatus,
+  PeerView,
+  ProposeResult,
+  RaftNode,
+  RaftStatus,
+  ReadResult,
+  RefusalReason,
+} from './raft-node.ts';
 import { requestRead } from './reads.ts';
 import type { AppendWork, EntryLoad, Ready, Role } from './ready.ts';
 import { resumeAppends, sendLoaded } from './replication.ts';
 import { becomeFollower } from './roles.ts';
 import { OPEN_GATE, type SendGate } from './send-gate.ts';
-import { isForThisReplica, onApplied, step } from './step.ts';
+import { isForThisReplica, onApplied, onStored, skipApplying, step } from './step.ts';
 import type { Storage } from './storage.ts';
 import { storedVote, votedFor } from './stored-vote.ts';
 import { tick } from './ticks.ts';
 import { requestTransfer } from './transfer.ts';
 import { type Entry, EntryKind, type HardState, type Index, NO_NODE, type NodeId, type Term } from './types.ts';
-import { becomeUncertain, cachedIndex, isLeaderCaching, isUncertain, onWorkDurable } from './write-caching.ts';
+import {
+  becomeUncertain,
+  cachedIndex,
+  cachesNext,
+  isLeaderCaching,
+  isUncertain,
+  onWorkDurable,
+} from './write-caching.ts';
 
 /** Creates a node from the state in its storage: a follower without a leader, in the term in which it stopped. */
 export function createRaftNode(config: RaftConfig): RaftNode {
@@ -89,6 +104,10 @@ export class CoreRaftNode implements RaftNode {
     return isLeaderCaching(this.core);
   }
 
+  get cachesNext(): boolean {
+    return cachesNext(this.core);
+  }
+
   get isUncertain(): boolean {
     return isUncertain(this.core);
   }
@@ -107,6 +126,10 @@ export class CoreRaftNode implements RaftNode {
 
   get peers(): readonly PeerView[] {
     return this.core.tracker.peers;
+  }
+
+  get hasPeers(): boolean {
+    return this.core.tracker.hasOthers;
   }
 
   get quiesced(): boolean {
@@ -137,6 +160,23 @@ export class CoreRaftNode implements RaftNode {
     // The append wakes the followers.
     this.#wakeLeader(false);
     return propose(this.core, kind, data, isCacheable);
+  }
+
+  refusal(sizeBytes: number): RefusalReason | undefined {
+    return refusalReason(this.core, sizeBytes);
+  }
+
+  proposeStored(entry: Entry, isCacheable: boolean): void {
+    this.#wakeLeader(false);
+    proposeStored(this.core, entry, isCacheable);
+  }
+
+  onStored(index: Index, term: Term): void {
+    onStored(this.core, index, term);
+  }
+
+  skipApplying(): void {
+    skipApplying(this.core);
   }
 
   proposeBatch(data: readonly Buffer[]): ProposeResult {

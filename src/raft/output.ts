@@ -111,6 +111,7 @@ export class Output {
   #takeAppendWork(): AppendWork | undefined {
     const core = this.#core;
     const { log, caching } = core;
+    if (!core.isWriting) core.ticksSinceWorkDone = 0;
     const entries = log.takeEntriesToWrite();
     if (entries.length > 0 && core.role === 'leader') cacheOwnEntries(core);
     const { write, mustWriteMark } = caching;
@@ -128,7 +129,6 @@ export class Output {
     }
     const hasWork = entries.length > 0 || snapshot !== undefined || hardState !== undefined;
     if (!hasWork && (core.messagesAfterAppend.count === 0 || this.#sendWithoutWork())) return undefined;
-    if (core.worksOutstanding === 0) core.ticksSinceWorkDone = 0;
     core.worksOutstanding++;
     const mustSync = mustSyncHardState || entries.length > 0 || snapshot !== undefined;
     const work = {
@@ -167,8 +167,8 @@ export class Output {
    * others.
    */
   #sendWithoutWork(): boolean {
-    const { id, messages, messagesAfterAppend, worksOutstanding } = this.#core;
-    if (worksOutstanding > 0 || messagesAfterAppend.hasFor(id)) return false;
+    const { id, messages, messagesAfterAppend, isWriting } = this.#core;
+    if (isWriting || messagesAfterAppend.hasFor(id)) return false;
     for (const message of messagesAfterAppend.take()) messages.push(message);
     return true;
   }

@@ -3,13 +3,14 @@ import { isJoint, reconfigure } from './configuration.ts';
 import type { Core } from './core.ts';
 import type { ConfChange } from './membership-types.ts';
 import type { ProposeResult, RefusalReason } from './raft-node.ts';
-import { appendEntry, appendNoOp, broadcastAppend } from './replication.ts';
-import { EntryKind, NO_NODE } from './types.ts';
+import { appendEntry, appendNoOp, appendOwn, broadcastAppend } from './replication.ts';
+import { type Entry, EntryKind, NO_NODE } from './types.ts';
+import { cacheStoredEntry } from './write-caching.ts';
 
 // Appends new entries (paper, 5.3: "the leader appends the command to its log as a new entry").
 
 /** Why `sizeBytes` of payload cannot be appended on this node; undefined if they can. */
-function refusalReason(core: Core, sizeBytes: number): RefusalReason | undefined {
+export function refusalReason(core: Core, sizeBytes: number): RefusalReason | undefined {
   if (core.storageFailed) return 'storage-failed';
   // A leader that was removed may lead until there is a successor, but accepts nothing new.
   if (core.role !== 'leader' || core.self === undefined) return 'not-leader';
@@ -35,6 +36,16 @@ export function propose(core: Core, kind: EntryKind, data: Buffer, isCacheable =
   const { index, term } = appendEntry(core, kind, data, isCacheable);
   broadcastAppend(core);
   return { outcome: 'appended', index, term };
+}
+
+/** See RaftNode.proposeStored. */
+export function proposeStored(core: Core, entry: Entry, isCacheable: boolean): void {
+  assert(core.role === 'leader' && entry.kind === EntryKind.Data, 'only a leader stores its own data');
+  if (!core.isWriting) core.ticksSinceWorkDone = 0;
+  appendOwn(core, entry, isCacheable);
+  core.log.handOutLast();
+  if (isCacheable) cacheStoredEntry(core);
+  broadcastAppend(core);
 }
 
 /** Appends several data entries, all or none. */

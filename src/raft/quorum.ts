@@ -10,6 +10,7 @@ export type VoteResult = 'won' | 'lost' | 'pending';
  */
 export function majorityIndex<Member>(members: readonly Member[], ackedOf: (member: Member) => Index): Index {
   if (members.length === 0) return Number.POSITIVE_INFINITY;
+  if (members.length === 1) return ackedOf(members[0]!);
   const needed = majority(members.length);
   let best = 0;
   for (const candidate of members) {
@@ -28,7 +29,8 @@ export function jointIndex<Member>(
   outgoing: readonly Member[],
   ackedOf: (member: Member) => Index,
 ): Index {
-  return Math.min(majorityIndex(incoming, ackedOf), majorityIndex(outgoing, ackedOf));
+  const index = majorityIndex(incoming, ackedOf);
+  return outgoing.length === 0 ? index : Math.min(index, majorityIndex(outgoing, ackedOf));
 }
 
 /**

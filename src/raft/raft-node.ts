@@ -112,6 +112,8 @@ export interface RaftNode {
   readonly cachedIndex: Index;
   /** Whether this node leads, and the write of its newest entry may wait. */
   readonly isCaching: boolean;
+  /** Whether the write of a further entry may wait, if that is cacheable. */
+  readonly cachesNext: boolean;
   /** Whether it started with `HardState.isCaching`, and may still lack entries that it acknowledged. */
   readonly isUncertain: boolean;
   readonly lastIndex: Index;
@@ -120,6 +122,8 @@ export interface RaftNode {
   readonly membership: MembershipConfig;
   /** All members, sorted by id; only meaningful on the leader. Copies nothing, so it can be used often. */
   readonly peers: readonly PeerView[];
+  /** Whether the group has members on other nodes. */
+  readonly hasPeers: boolean;
   /** True: ticks do nothing until there is work or `wake` is called, so the caller can omit them. */
   readonly quiesced: boolean;
   /** This replica is the only voter, so it needs nobody to be elected or to commit. */
@@ -142,6 +146,14 @@ export interface RaftNode {
    * calls. `isCacheable`: the entry may count for `cachedIndex` before it is written.
    */
   propose(data: Buffer, kind?: EntryKind, isCacheable?: boolean): ProposeResult;
+  /** Why `propose` would refuse this many bytes now; undefined if it would append them. */
+  refusal(sizeBytes: number): RefusalReason | undefined;
+  /**
+   * Like `propose`, for data that the caller has just given to its storage, behind all works: no `Ready` hands it out.
+   * Requires that there is no `refusal`, and that all earlier entries were handed out. A leader without peers then has
+   * no new output, unless the entry is cacheable.
+   */
+  proposeStored(entry: Entry, isCacheable: boolean): void;
   /** Like `propose`, for one or more entries: appends all or none. */
   proposeBatch(data: readonly Buffer[]): ProposeResult;
   /** Proposes a membership change; there can be only one at a time (dissertation, 4.1). */
@@ -180,6 +192,13 @@ export interface RaftNode {
   ready(): Ready;
   /** Reports that `work` is durable. Works must be reported in the order in which they were handed out. */
   onAppended(work: AppendWork): void;
+  /** Reports that the log is durable up to an entry of `proposeStored`, or a later one. Earlier works are reported first. */
+  onStored(index: Index, term: Term): void;
+  /**
+   * For a caller that applies only membership changes: counts what is committed and durable as applied, unless it may
+   * have such a change. That saves a `Ready`.
+   */
+  skipApplying(): void;
   /** Reports that committed entries up to `index` were applied. */
   onApplied(index: Index): void;
   /**

@@ -1,3 +1,4 @@
+import { NO_ITEMS } from '../base/index.ts';
 import type { ReadState } from './ready.ts';
 import type { Index, NodeId } from './types.ts';
 
@@ -44,7 +45,7 @@ export class ReadQueue {
   }
 
   takePostponed(): readonly { readonly from: NodeId; readonly requestId: number }[] {
-    return this.#postponed.splice(0);
+    return this.#postponed.length === 0 ? NO_ITEMS : this.#postponed.splice(0);
   }
 
   /** Adds a read that the next attempt confirms, whose heartbeats have not been sent yet. */

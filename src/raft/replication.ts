@@ -18,11 +18,18 @@ const NO_ENTRIES: readonly Entry[] = [];
 /** Appends an entry with the next index and the current term. The leader counts itself for it when it is durable. */
 export function appendEntry(core: Core, kind: EntryKind, data: Buffer, isCacheable = false): Entry {
   const entry: Entry = { index: core.log.lastIndex + 1, term: core.term, kind, data };
+  appendOwn(core, entry, isCacheable);
+  return entry;
+}
+
+/** As `appendEntry`, for an entry that the caller has made. */
+export function appendOwn(core: Core, entry: Entry, isCacheable: boolean): void {
+  assert(entry.term === core.term, 'a leader appends entries of its own term');
   core.log.append(entry);
   if (!isCacheable) core.caching.syncIndex = entry.index;
-  core.uncommittedBytes += data.length;
+  // Only applying frees these bytes.
+  if (!core.settings.appliesConfChangesOnly) core.uncommittedBytes += entry.data.length;
   core.idleTicks = 0;
-  return entry;
 }
 
 /** A new leader's first entry (paper, section 8). */
@@ -32,7 +39,7 @@ export function appendNoOp(core: Core): void {
 
 /** Sends all followers what is new at the next `ready()`, together with whatever is added before it. */
 export function broadcastAppend(core: Core): void {
-  core.appendsWanted = true;
+  if (core.tracker.hasOthers) core.appendsWanted = true;
 }
 
 /** Sends what `broadcastAppend` and `resumeAppends` have asked for. */

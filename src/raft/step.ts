@@ -9,7 +9,7 @@ import { wake } from './quiescence.ts';
 import { onReadIndex, onReadIndexResponse } from './reads.ts';
 import { becomeFollower } from './roles.ts';
 import { onTransferLeader } from './transfer.ts';
-import { NO_NODE } from './types.ts';
+import { type Index, NO_NODE, type Term } from './types.ts';
 import { onCached, onLogEndRequest, onLogEndResponse } from './write-caching.ts';
 
 /** Handles one message: first its term, then its content. */
@@ -155,6 +155,21 @@ function onStorageAppended(core: Core, message: StorageAppendedMessage): void {
     onApplied(core, snapshotIndex);
   }
   if (core.role === 'leader') acknowledgeSelf(core);
+}
+
+/** See RaftNode.onStored. A proposal is stored in the term of its entry. */
+export function onStored(core: Core, index: Index, term: Term): void {
+  if (core.storageFailed || !core.rules.provesDurable(term, core.term)) return;
+  core.ticksSinceWorkDone = 0;
+  core.log.stableTo(index, term);
+  if (core.role === 'leader') acknowledgeSelf(core);
+}
+
+/** See RaftNode.skipApplying. */
+export function skipApplying(core: Core): void {
+  const { log } = core;
+  const index = log.appliableEnd - 1;
+  if (index > log.applying && !log.mayHaveUnappliedChange && !core.storageFailed) onApplied(core, index);
 }
 
 /** Entries up to `index` were applied, or came with a snapshot. */

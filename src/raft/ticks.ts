@@ -27,7 +27,7 @@ export function tick(core: Core): void {
 
 /** Followers and candidates campaign after too long without a leader (paper, 5.2). */
 function tickFollower(core: Core): void {
-  if (core.worksOutstanding > 0) waitForDisks(core);
+  if (core.isWriting) waitForDisks(core);
   if (core.electionElapsed < core.randomizedElectionTicks) return;
   const { self } = core;
   if (self === undefined || (self.isLearner && core.leader !== NO_NODE)) return;
@@ -79,7 +79,7 @@ function checkQuorum(core: Core): void {
  * left in doubt, and until its own disk has them, since one that hangs could not store its vote.
  */
 function succeedItself(core: Core): void {
-  if (core.log.applied < core.log.lastIndex || core.worksOutstanding > 0) return;
+  if (core.log.applied < core.log.lastIndex || core.isWriting) return;
   becomeFollower(core, core.term, NO_NODE);
   campaign(core, true);
 }
@@ -93,7 +93,7 @@ function giveUpTransfer(core: Core): void {
 /** A leader whose disk hangs must not prevent an election with its heartbeats. */
 function checkStorage(core: Core): void {
   const { storageStallTicks } = core.settings;
-  if (storageStallTicks === 0 || core.worksOutstanding === 0 || core.role !== 'leader') return;
+  if (storageStallTicks === 0 || !core.isWriting || core.role !== 'leader') return;
   core.ticksSinceWorkDone++;
   if (core.ticksSinceWorkDone >= storageStallTicks) becomeFollower(core, core.term, NO_NODE);
 }

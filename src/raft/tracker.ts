@@ -18,10 +18,15 @@ export class Tracker {
   votersOutgoing: readonly Progress[] = NO_ITEMS;
   /** Voters of both halves, sorted by id. */
   allVoters: readonly Progress[] = NO_ITEMS;
+  /** The member on this node, and whether there are others. Each proposal needs both. */
+  own: Progress | undefined;
+  hasOthers = false;
+  readonly #ownId: NodeId;
   readonly #inflightMessagesMax: number;
   readonly #inflightBytesMax: number;
 
-  constructor(inflightMessagesMax: number, inflightBytesMax: number) {
+  constructor(ownId: NodeId, inflightMessagesMax: number, inflightBytesMax: number) {
+    this.#ownId = ownId;
     this.#inflightMessagesMax = inflightMessagesMax;
     this.#inflightBytesMax = inflightBytesMax;
   }
@@ -50,6 +55,8 @@ export class Tracker {
       .map((id) => (added.has(id) ? undefined : this.get(id)) ?? this.#newPeer(id, lastIndex));
     for (const peer of peers) peer.isLearner = learners.includes(peer.id);
     this.peers = peers;
+    this.own = this.get(this.#ownId);
+    this.hasOthers = peers.some((peer) => peer !== this.own);
     this.voters = keptItems(peers, ({ id }) => voters.includes(id));
     this.votersOutgoing = keptItems(peers, ({ id }) => votersOutgoing.includes(id));
     this.allVoters = keptItems(peers, ({ id }) => voters.includes(id) || votersOutgoing.includes(id));

@@ -21,8 +21,12 @@ const NEW_TERM_AFTER_TIMEOUTS = 4;
  * leave too few certain votes for an election.
  */
 export function mayCache(core: Core): boolean {
+  return core.caching.syncIndex < core.log.lastIndex && mayCacheNext(core);
+}
+
+function mayCacheNext(core: Core): boolean {
   const { caching, log } = core;
-  if (caching.syncIndex >= log.lastIndex || caching.syncIndex > log.committed) return false;
+  if (caching.syncIndex > log.committed) return false;
   return !caching.isVoterGone && core.leadTransferee === NO_NODE && core.tracker.allVoters.every(isReplicating);
 }
 
@@ -30,7 +34,12 @@ const isReplicating = ({ state }: Progress): boolean => state === 'replicate';
 
 /** Whether this leader counts the entries in its own memory. */
 export function isLeaderCaching(core: Core): boolean {
-  return core.role === 'leader' && mayCache(core) && core.caching.markedTerm === core.term;
+  return core.caching.syncIndex < core.log.lastIndex && cachesNext(core);
+}
+
+/** Whether `isLeaderCaching` holds after a further entry that may be cached. */
+export function cachesNext(core: Core): boolean {
+  return core.role === 'leader' && mayCacheNext(core) && core.caching.markedTerm === core.term;
 }
 
 /**
@@ -69,6 +78,13 @@ export function cacheOwnEntries(core: Core): void {
     noteAcknowledged(core);
     if (core.self !== undefined) core.self.cachedMatch = core.log.lastIndex;
   } else if (mayCache(core)) mark(core);
+}
+
+/** As `cacheOwnEntries`, for an entry that is in no work, and so must not delay the next one. */
+export function cacheStoredEntry(core: Core): void {
+  const { write } = core.caching;
+  cacheOwnEntries(core);
+  core.caching.write = write;
 }
 
 /** The index up to which a quorum has the log, in memory or on disk; at least the commit index. */

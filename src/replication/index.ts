@@ -1,4 +1,5 @@
 export { checkTerms } from './append/append-validation.ts';
+export { Moment, PendingAppend } from './append/pending-append.ts';
 export type { Losses } from './members/lost-voter.ts';
 export type { MembershipTarget } from './members/membership-plan.ts';
 export { logPartitionMetrics, raftPartitionMetrics, replicationFamilies } from './metric-families.ts';

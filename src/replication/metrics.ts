@@ -40,8 +40,12 @@ export class GroupMetrics {
   }
 
   observe(duration: GroupDuration, tookMs: number): void {
+    this.histogram(duration).observe(tookMs);
+  }
+
+  histogram(duration: GroupDuration): HistogramCounts {
     this.durations[duration] ??= new HistogramCounts(MS_BOUNDS);
-    this.durations[duration].observe(tookMs);
+    return this.durations[duration];
   }
 
   /** Records a snapshot that was created for a follower, or received. */

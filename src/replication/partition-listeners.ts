@@ -6,12 +6,28 @@ interface Offsets {
   readonly logStartOffset: Offset;
 }
 
+/** The partitions of a node whose listeners are due. One microtask calls them all, however many a commit advances. */
+export class DueListeners {
+  #due: PartitionListeners[] = [];
+
+  add(listeners: PartitionListeners): void {
+    if (this.#due.push(listeners) === 1) queueMicrotask(this.#notify);
+  }
+
+  readonly #notify = (): void => {
+    const due = this.#due;
+    this.#due = [];
+    for (const listeners of due) listeners.notify();
+  };
+}
+
 /**
  * Listeners of `Partition.onAdvance` and `onStateChange`. Calls them once for all changes of the same step: many
  * entries committed by one sync wake a waiting fetch once. Bounded by the requests that wait.
  */
 export class PartitionListeners {
   readonly #log: Offsets;
+  readonly #due: DueListeners;
   /** Every partition has one such listener, and few have more. */
   #firstOfState: (() => void) | undefined;
   /** Created when needed, because most of thousands of partitions have none. */
@@ -24,7 +40,8 @@ export class PartitionListeners {
   #isNotifying = false;
   #hasStateChanged = false;
 
-  constructor(log: Offsets) {
+  constructor(log: Offsets, due: DueListeners) {
+    this.#due = due;
     this.#log = log;
   }
 
@@ -70,19 +87,22 @@ export class PartitionListeners {
 
   #notifyLater(): void {
     this.#isNotifying = true;
-    queueMicrotask(() => {
-      const hasStateChanged = this.#hasStateChanged;
-      this.#isNotifying = false;
-      this.#hasStateChanged = false;
-      if (hasStateChanged) {
-        const others = hasAny(this.#ofState) ? [...this.#ofState!] : NO_ITEMS;
-        this.#firstOfState?.();
-        for (const listener of others) listener();
-      }
-      callAll(this.#ofAdvance);
-      if (!hasAny(this.#ofStable)) return;
-      if (this.#noteOffsets() || hasStateChanged) callAll(this.#ofStable);
-    });
+    this.#due.add(this);
+  }
+
+  /** For `DueListeners`. */
+  notify(): void {
+    const hasStateChanged = this.#hasStateChanged;
+    this.#isNotifying = false;
+    this.#hasStateChanged = false;
+    if (hasStateChanged) {
+      const others = hasAny(this.#ofState) ? [...this.#ofState!] : NO_ITEMS;
+      this.#firstOfState?.();
+      for (const listener of others) listener();
+    }
+    callAll(this.#ofAdvance);
+    if (!hasAny(this.#ofStable)) return;
+    if (this.#noteOffsets() || hasStateChanged) callAll(this.#ofStable);
   }
 
   /** Returns whether they have changed. */

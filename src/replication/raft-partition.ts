@@ -1,4 +1,4 @@
-import { NO_ITEMS, type TransferableBuffer, withTimeout } from '../base/index.ts';
+import { NO_ITEMS, type SharedBuffer, withTimeout } from '../base/index.ts';
 import type {
   AbortedTransaction,
   ActiveProducer,
@@ -18,6 +18,7 @@ import { encodeLinkNote, type LinkNote, LogError } from '../log/index.ts';
 import { ErrorCode } from '../protocol/index.ts';
 import { EntryKind, type MembershipConfig, type NodeId, type Term } from '../raft/index.ts';
 import { Appends } from './append/appends.ts';
+import { type PendingAppend, PromisedAppend } from './append/pending-append.ts';
 import type { WaitEnd } from './append/producer-waits.ts';
 import type { EntryListener, GroupContext, StateListener } from './group/group-types.ts';
 import { RaftGroup } from './group/raft-group.ts';
@@ -72,6 +73,8 @@ const DELETED: WaitEnd = { errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, erro
  * directly; see the end of the constructor.
  */
 export class RaftPartition implements Partition, EntryListener, StateListener, IsrListener {
+  readonly topic: string;
+  readonly topicId: string;
   readonly log: PartitionLog;
   readonly group: RaftGroup;
   readonly metrics: GroupMetrics;
@@ -102,8 +105,10 @@ export class RaftPartition implements Partition, EntryListener, StateListener, I
     activeTasks,
   }: RaftPartitionOptions) {
     const { clock } = context;
+    this.topic = log.id.topic;
+    this.topicId = log.id.topicId;
     this.log = log;
-    this.#listeners = new PartitionListeners(log);
+    this.#listeners = new PartitionListeners(log, context.dueListeners);
     log.setStartListener(() => this.#listeners.advanced());
     log.setStartProposer((offset) => void this.proposeStart(offset));
     this.#context = context;
@@ -121,7 +126,7 @@ export class RaftPartition implements Partition, EntryListener, StateListener, I
     });
     this.group = group;
     const replicas = new ReplicaSet({ group, context, target, replication });
-    const appends = new Appends(group, replicas, clock, this);
+    const appends = new Appends(group, replicas, context, this);
     const transfers = new LeadershipTransfers(group, context);
     this.#replicas = replicas;
     this.#appends = appends;
@@ -145,12 +150,6 @@ export class RaftPartition implements Partition, EntryListener, StateListener, I
     replicas.setListeners([appends, this]);
   }
 
-  get topic(): string {
-    return this.log.id.topic;
-  }
-  get topicId(): string {
-    return this.log.id.topicId;
-  }
   get partition(): number {
     return this.log.id.partition;
   }
@@ -212,10 +211,16 @@ export class RaftPartition implements Partition, EntryListener, StateListener, I
     if (this.#replicas.setTarget(target)) this.group.wake();
   }
 
-  append(records: Buffer, options: AppendOptions, memory?: TransferableBuffer): Promise<AppendResult> {
+  submit(records: Buffer, options: AppendOptions, pending: PendingAppend, memory?: SharedBuffer): void {
     // A duplicate may have to wait although the group stays quiesced.
     this.tasks.markActive();
-    return this.#appends.append(records, options, memory);
+    this.#appends.submit(records, options, pending, memory);
+  }
+
+  append(records: Buffer, options: AppendOptions): Promise<AppendResult> {
+    const pending = new PromisedAppend();
+    this.submit(records, options, pending);
+    return pending.result;
   }
 
   guardTransaction(producer: GuardedProducer): TransactionGuard {

@@ -1,11 +1,11 @@
 import {
-  BufferPool,
   type Clock,
   DEFAULT_LIMITS,
   type Limits,
   type Logger,
   NO_ITEMS,
   type Random,
+  type SharedBuffer,
   systemRandom,
 } from '../base/index.ts';
 import type { LogId, LogManager } from '../log/index.ts';
@@ -26,6 +26,7 @@ import { type Losses, lostVoterOf } from './members/lost-voter.ts';
 import type { MembershipTarget } from './members/membership-plan.ts';
 import { ReplicationMetrics } from './metrics.ts';
 import { MoveThrottle, type ReplicaCopy, type Throttle } from './move-throttle.ts';
+import { DueListeners } from './partition-listeners.ts';
 import type { RaftPartition } from './raft-partition.ts';
 import { RecordDeletions } from './record-deletions.ts';
 import { ReplicaDirectory } from './replica-directory.ts';
@@ -33,6 +34,7 @@ import { type OpenDetails, ReplicaOpener } from './replica-opener.ts';
 import { Scrubber } from './scrubber.ts';
 import { DEFAULT_REPLICATION_SETTINGS, type ReplicationSettings } from './settings.ts';
 import { SnapshotExchange } from './snapshots/snapshot-exchange.ts';
+import { StepTime } from './step-time.ts';
 import { TaskRunner } from './task-runner.ts';
 import { transferAllLeaderships } from './transfer-all.ts';
 import type { Partition, PartitionDirectory, PartitionSettings } from './types.ts';
@@ -45,8 +47,6 @@ export interface ReplicaManagerOptions {
   readonly random?: Random;
   /** Connections to the other nodes. Without it, each group consists of this node alone. */
   readonly transport?: Transport;
-  /** Memory for copies of batches; can be shared with other modules. Default: a pool of its own. */
-  readonly buffers?: BufferPool;
   /** Whether a topic may use the reserve of the disk. Default: none may. */
   readonly isInternal?: (topic: string) => boolean;
   /** The topic with the cluster's metadata. It waits neither for the rate limit of moves nor for budgets. */
@@ -103,7 +103,6 @@ export class ReplicaManager implements PartitionDirectory {
       defer,
       limits,
     });
-    const pool = options.buffers ?? new BufferPool();
     const stopping = transport && new StoppingPeers(transport);
     const isGone = (peer: NodeId): boolean => GONE.has(transport?.peer(peer).state);
     // A machine that was off when this node started is never reported as dead or silent.
@@ -147,7 +146,8 @@ export class ReplicaManager implements PartitionDirectory {
       reportedIsr: (group) => this.#reportedIsr(group),
       flow: new NodeFlow({ budgets: transport?.budgets, logs, exemptTopic: options.metadataTopic, defer }),
       moves,
-      pool,
+      dueListeners: new DueListeners(),
+      stepTime: new StepTime(clock),
       limits,
       metrics,
     };
@@ -204,7 +204,7 @@ export class ReplicaManager implements PartitionDirectory {
       deletions: this.#deletions,
       replication: () => this.#replication(),
     });
-    transport?.onMessage((group, message, release) => this.#receive(group, message, release));
+    transport?.onMessage((group, message, memory) => this.#receive(group, message, memory));
     this.#stopPeerEvents = transport?.onPeer((event) => this.#peerChanged(event));
     transport?.announce(() => ({ heartbeatMs: pace.intervalMs, health: sampler.health }));
     transport?.onMute((peer) => {
@@ -364,17 +364,16 @@ export class ReplicaManager implements PartitionDirectory {
     for (const partition of this.all()) partition.group.close();
   }
 
-  #receive(id: GroupId, message: Message, release: (() => void) | undefined): void {
+  #receive(id: GroupId, message: Message, memory: SharedBuffer | undefined): void {
     if (this.#closed) return;
     const partition = this.#directory.find(id);
     const isIgnored = partition?.topic !== this.#options.metadataTopic && this.#isIgnored(message.from);
     if (partition !== undefined && !isIgnored) {
-      partition.group.step(message, release);
-    } else if (!isIgnored && this.#held.hold(id, message, release)) {
+      partition.group.step(message, memory);
+    } else if (!isIgnored && this.#held.hold(id, message)) {
       this.metrics.messagesHeld++;
     } else {
       this.metrics.messagesDropped++;
-      release?.();
     }
   }
 

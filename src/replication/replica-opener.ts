@@ -116,7 +116,7 @@ export class ReplicaOpener {
     const { group } = partition;
     deletions?.opened(partition);
     context.scheduler.setQuiesced(group, false);
-    for (const { message, release } of held.take(group.id)) group.step(message, release);
+    for (const message of held.take(group.id)) group.step(message, undefined);
     if (group.isAlone) {
       group.campaign();
       await untilLed(partition);

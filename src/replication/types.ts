@@ -1,4 +1,4 @@
-import type { TransferableBuffer } from '../base/index.ts';
+import type { SharedBuffer } from '../base/index.ts';
 import type { BatchCheck } from '../codecs/index.ts';
 import type { TopicSettings as PartitionSettings } from '../config/index.ts';
 import type {
@@ -17,6 +17,7 @@ import type {
   TimestampOffset,
 } from '../log/index.ts';
 import type { MembershipConfig, NodeId, Term } from '../raft/index.ts';
+import type { Moment, PendingAppend } from './append/pending-append.ts';
 
 export type { PartitionSettings };
 
@@ -61,6 +62,8 @@ export interface AppendOptions {
   readonly timeoutMs: number;
   /** Version of the Produce request, for rules that depend on it (zstd needs 7); -1 for internal appends. */
   readonly apiVersion: number;
+  /** Set by a caller that appends several batches in one step, so that the clocks are read once. */
+  readonly moment?: Moment | undefined;
   /** For a batch of a transaction; without it, a client's is refused. */
   readonly guard?: TransactionGuard | undefined;
   /**
@@ -190,12 +193,13 @@ export interface Partition {
 
   /**
    * Validates one record batch, assigns its offsets and proposes it. May change `records` in place (base offset, leader
-   * epoch); the caller may reuse the memory when the promise is settled. The batch gets its position in the log before
-   * the call returns, so batches are appended in the order of the calls. Operating errors are returned as error codes:
-   * the promise never rejects because of them. `memory` contains the batch and little else; it may be kept instead of a
-   * copy.
+   * epoch). The batch gets its position in the log before the call returns, so batches are appended in the order of the
+   * calls. `pending` is settled once, during the call or later; operating errors are error codes there. If the batch
+   * lies in `memory`, the log keeps it there, and nobody may change it any more. Otherwise the log copies it.
    */
-  append(records: Buffer, options: AppendOptions, memory?: TransferableBuffer): Promise<AppendResult>;
+  submit(records: Buffer, options: AppendOptions, pending: PendingAppend, memory?: SharedBuffer): void;
+  /** `submit` for a caller with a single batch. The promise never rejects because of operating errors. */
+  append(records: Buffer, options: AppendOptions): Promise<AppendResult>;
   /** To be called before a batch of a transaction is appended. Costs little if the transaction is open here already. */
   guardTransaction(producer: GuardedProducer): TransactionGuard;
 

@@ -72,6 +72,7 @@ export class TransportContext implements OutboxShared {
       identity,
       address,
       usesGrants: true,
+      joinsAppends: true,
     });
   }
 

@@ -1,10 +1,12 @@
-import type { BufferPool } from '../base/index.ts';
+import { type BufferPool, SharedCopies } from '../base/index.ts';
 
 /** Smaller buffers come from Node's shared slab and are garbage-collected. */
 const SMALL_BYTES_MIN = 1024;
 
 /** Reusable memory for received frames and their payloads. A buffer has one owner. */
 export class FrameMemory {
+  /** For payloads that arrive in a buffer which the next read overwrites. */
+  readonly copies: SharedCopies;
   readonly #large: BufferPool;
   readonly #smallFreeBytesMax: number;
   /** Free buffers by size, which is a power of two. */
@@ -16,6 +18,7 @@ export class FrameMemory {
    */
   constructor(large: BufferPool, smallFreeBytesMax: number) {
     this.#large = large;
+    this.copies = new SharedCopies(large);
     this.#smallFreeBytesMax = smallFreeBytesMax;
   }
 
@@ -30,9 +33,9 @@ export class FrameMemory {
     return buffer;
   }
 
-  /** Whether `release` can reuse the buffer. */
-  takesBack(buffer: Buffer): boolean {
-    return buffer.length >= SMALL_BYTES_MIN || this.#large.holds(buffer.length);
+  /** Whether entries may stay in a buffer from `acquire`. A small one may be part of a slab of Node's. */
+  isLarge(buffer: Buffer): boolean {
+    return this.#large.holds(buffer.length);
   }
 
   /** Takes back a whole buffer from `acquire`, which must no longer be referenced. */

@@ -2,6 +2,7 @@ import { crc32c } from '@node-rs/crc32';
 import { assert } from '../base/index.ts';
 import { type EntryKind, type MembershipConfig, type Message, MessageType } from '../raft/index.ts';
 import type { FrameMemory } from './frame-memory.ts';
+import { FramePayloads, type Piece } from './frame-payloads.ts';
 import { GroupNumbers } from './group-numbers.ts';
 import {
   BATCH_PREFIX_BYTES,
@@ -23,26 +24,19 @@ const CHUNK_BYTES = 64 * 1024;
 const MESSAGES_BYTES_MAX = 32 * 1024;
 /** Largest size of a message without payloads, apart from its record head. */
 const FIELDS_BYTES_MAX = 5 * 8;
-/** Smaller payloads are copied after their head, which is cheaper than another buffer in the write. */
-const COPIED_BYTES_MAX = 1024;
-/**
- * Larger payloads are split. The network reports progress by piece, so with larger ones a slow peer would look dead.
- */
-const PIECE_BYTES_MAX = 1024 * 1024;
-
-/** One buffer of the data to write. */
-export interface Piece {
-  readonly bytes: Buffer;
-  /** Called once the bytes are no longer needed. */
-  readonly done: (() => void) | undefined;
-}
+/** A frame of appends is closed at this size, since its receiver begins with none of them before it has all. */
+const PAYLOADS_BYTES_MAX = 1024 * 1024;
+/** Payloads of up to this size are copied after their head, which is cheaper than another buffer in the write. */
+const INLINE_BYTES_MAX = 4096;
 
 /**
- * Encodes messages as frames, in a list of buffers to be written one after the other. Consecutive messages without
- * payloads share a frame. Heads are written into chunks from a pool; large payloads are separate buffers and not
- * copied.
+ * Encodes messages as frames, in a list of buffers to be written one after the other. Consecutive messages share a frame,
+ * so the appends of all groups in one turn of the event loop leave together. Heads are written into chunks from a pool.
  */
 export class FrameWriter {
+  /** Whether the receiver has announced that it reads several appends from one frame. */
+  joinsAppends = false;
+  readonly #payloads: FramePayloads;
   readonly #pool: FrameMemory;
   readonly #groups = new GroupNumbers();
   #pieces: Piece[] = [];
@@ -53,15 +47,17 @@ export class FrameWriter {
   #pieceAt = 0;
   /** Start of the open frame of messages; -1: none. */
   #openAt = -1;
+  #openType: FrameType = FrameType.Messages;
   #bytes = 0;
 
   constructor(pool: FrameMemory) {
     this.#pool = pool;
+    this.#payloads = new FramePayloads(pool);
   }
 
   /** Bytes encoded but not yet taken. */
   get bytes(): number {
-    return this.#bytes + this.#at - this.#pieceAt;
+    return this.#bytes + this.#at - this.#pieceAt + this.#payloads.sizeBytes;
   }
 
   /** Returns all frames since the last call; closes an open one. */
@@ -87,43 +83,36 @@ export class FrameWriter {
   }
 
   frameWithPayload(type: FrameType, head: Buffer, payload: Buffer | undefined, done: (() => void) | undefined): void {
-    const at = this.#beginFrame(head.length);
+    this.#beginFrame(type, head.length);
     head.copy(this.#chunk!, this.#at);
     this.#at += head.length;
-    sealFrame(this.#chunk!, at, type, this.#at, payload?.length ?? 0);
-    if (payload !== undefined && payload.length > 0) this.#payload(payload);
-    this.#notify(done);
+    if (payload !== undefined) this.#payloads.add(payload);
+    this.#payloads.notify(done);
+    this.#seal();
   }
 
   /** Returns the encoded size. `done` is called when the payloads are no longer needed. */
   message(group: GroupId, message: Message, done: (() => void) | undefined): number {
     const before = this.bytes;
-    switch (message.type) {
-      case MessageType.Append:
-        if (message.entries.length > 0) {
-          this.#append(group, message);
-          break;
-        }
-        this.#plain(group, message);
-        break;
-      case MessageType.Snapshot:
-        this.#snapshot(group, message);
-        break;
-      default:
-        this.#plain(group, message);
-    }
-    this.#notify(done);
+    const isJoined = this.#openAt >= 0 && this.#openType === FrameType.Payload;
+    if (message.type === MessageType.Append && (isJoined || message.entries.length > 0)) this.#append(group, message);
+    else if (message.type === MessageType.Snapshot) this.#snapshot(group, message);
+    else this.#plain(group, message);
+    this.#payloads.notify(done);
+    const isAlone = message.type === MessageType.Snapshot || !this.joinsAppends;
+    if (this.#openType === FrameType.Payload && isAlone) this.#seal();
     return this.bytes - before;
   }
 
+  /** Continues the open frame if it has this type and room for `headBytesMax` more, or else begins one. */
+  #continueFrame(type: FrameType, headBytesMax: number): void {
+    const isOpen = this.#openAt >= 0 && this.#openType === type;
+    const isFull = this.#at - this.#openAt > MESSAGES_BYTES_MAX || this.#payloads.sizeBytes >= PAYLOADS_BYTES_MAX;
+    if (!isOpen || isFull || !this.#fits(headBytesMax)) this.#beginFrame(type, headBytesMax);
+  }
+
   #plain(group: GroupId, message: Message): void {
-    if (
-      this.#openAt < 0 ||
-      this.#at - this.#openAt > MESSAGES_BYTES_MAX ||
-      !this.#fits(RECORD_HEAD_BYTES_MAX + FIELDS_BYTES_MAX)
-    ) {
-      this.#openAt = this.#beginFrame(RECORD_HEAD_BYTES_MAX + FIELDS_BYTES_MAX);
-    }
+    this.#continueFrame(FrameType.Messages, RECORD_HEAD_BYTES_MAX + FIELDS_BYTES_MAX);
     this.#record(group, message);
     switch (message.type) {
       case MessageType.Append:
@@ -183,7 +172,8 @@ export class FrameWriter {
 
   #append(group: GroupId, message: Extract<Message, { type: typeof MessageType.Append }>): void {
     const { entries } = message;
-    const at = this.#beginFrame(
+    this.#continueFrame(
+      FrameType.Payload,
       RECORD_HEAD_BYTES_MAX + 28 + entries.length * (8 + DESCRIPTOR_BYTES + BATCH_PREFIX_BYTES),
     );
     this.#record(group, message);
@@ -191,14 +181,11 @@ export class FrameWriter {
     this.#number(message.prevTerm);
     this.#number(message.commit);
     this.#count(entries.length);
-    let payloadBytes = 0;
     for (const { term, kind, data } of entries) {
       this.#number(term);
       this.#describe(kind, data);
-      payloadBytes += data.length;
+      this.#payloads.add(data);
     }
-    sealFrame(this.#chunk!, at, FrameType.Payload, this.#at, payloadBytes);
-    for (const { data } of entries) this.#payload(data);
   }
 
   #snapshot(group: GroupId, message: Extract<Message, { type: typeof MessageType.Snapshot }>): void {
@@ -206,7 +193,8 @@ export class FrameWriter {
     const lists = membershipLists(membership);
     const replicaIds = Object.entries(membership.replicaIds ?? {});
     const numbers = 3 + 2 * replicaIds.length + lists.reduce((total, list) => total + list.length, 0);
-    const at = this.#beginFrame(
+    this.#beginFrame(
+      FrameType.Payload,
       RECORD_HEAD_BYTES_MAX + numbers * 8 + (lists.length + 1) * 4 + 1 + DESCRIPTOR_BYTES + BATCH_PREFIX_BYTES,
     );
     const hasIds = replicaIds.length > 0 || membership.epoch !== undefined;
@@ -224,8 +212,7 @@ export class FrameWriter {
       for (const each of replicaIds.flat()) this.#number(Number(each));
     }
     this.#describe(-1, data);
-    sealFrame(this.#chunk!, at, FrameType.Payload, this.#at, data.length);
-    this.#payload(data);
+    this.#payloads.add(data);
   }
 
   /** Writes type, group and term of a message, after defining the group's number if the receiver does not know it. */
@@ -260,48 +247,37 @@ export class FrameWriter {
     this.#count(data.length);
     this.#count(asBatch ? batchChecksum(data) : crc32c(data));
     if (!asBatch) return;
-    data.copy(chunk, this.#at, 0, BATCH_PREFIX_BYTES);
+    for (let at = 0; at < BATCH_PREFIX_BYTES; at++) chunk[this.#at + at] = data[at]!;
     this.#at += BATCH_PREFIX_BYTES;
-  }
-
-  #payload(data: Buffer): void {
-    if (data.length <= COPIED_BYTES_MAX && this.#fits(data.length)) {
-      data.copy(this.#chunk!, this.#at);
-      this.#at += data.length;
-      return;
-    }
-    this.#cut(undefined);
-    for (let at = 0; at < data.length; at += PIECE_BYTES_MAX) {
-      this.#pieces.push({ bytes: data.subarray(at, at + PIECE_BYTES_MAX), done: undefined });
-    }
-    this.#bytes += data.length;
-  }
-
-  /** Calls `done` once everything up to here is no longer needed. */
-  #notify(done: (() => void) | undefined): void {
-    if (done === undefined) return;
-    this.#cut(undefined);
-    this.#pieces.push({ bytes: EMPTY, done });
   }
 
   #fits(sizeBytes: number): boolean {
     return this.#chunk !== undefined && this.#at + sizeBytes <= this.#chunk.length;
   }
 
-  /** Closes an open frame and starts one whose head has at most `headBytesMax`. Returns its position. */
-  #beginFrame(headBytesMax: number): number {
+  /** Closes an open frame and starts one whose head has room for `headBytesMax`. */
+  #beginFrame(type: FrameType, headBytesMax: number): void {
     this.#seal();
     const needed = FRAME_HEADER_BYTES + headBytesMax;
     if (!this.#fits(needed)) this.#renew(Math.max(CHUNK_BYTES, needed));
-    const at = this.#at;
+    this.#openAt = this.#at;
+    this.#openType = type;
     this.#at += FRAME_HEADER_BYTES;
-    return at;
   }
 
   #seal(): void {
     if (this.#openAt < 0) return;
-    sealFrame(this.#chunk!, this.#openAt, FrameType.Messages, this.#at, 0);
+    const payloads = this.#payloads;
+    const { sizeBytes } = payloads;
+    sealFrame(this.#chunk!, this.#openAt, this.#openType, this.#at, sizeBytes);
     this.#openAt = -1;
+    if (sizeBytes <= INLINE_BYTES_MAX && this.#fits(sizeBytes) && payloads.moveTo(this.#chunk!, this.#at)) {
+      this.#at += sizeBytes;
+      return;
+    }
+    this.#cut(undefined);
+    payloads.takeInto(this.#pieces);
+    this.#bytes += sizeBytes;
   }
 
   /** Turns the part of the chunk filled since the last cut into a piece. */
@@ -341,8 +317,6 @@ export class FrameWriter {
     this.#at += 8;
   }
 }
-
-const EMPTY = Buffer.alloc(0);
 
 /** The lists of a membership, in wire order. */
 function membershipLists(membership: MembershipConfig): readonly (readonly number[])[] {

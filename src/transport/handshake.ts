@@ -26,6 +26,8 @@ export interface Hello {
   readonly address?: NetworkAddress | undefined;
   /** Only sent, for release 0.7, which would not grant budgets otherwise. */
   readonly usesGrants?: true;
+  /** The sender reads several appends from one Payload frame. Releases up to 0.8 do not. */
+  readonly joinsAppends?: boolean;
 }
 
 /** Encodes preamble and Hello, which each side sends first. */
@@ -47,7 +49,7 @@ export function decodeHello(frame: Buffer, headEnd: number): Hello {
   } catch {
     throw new WireError('protocol', 'a Hello is not JSON');
   }
-  const { to, class: ofClass, life, sequence, identity, address } = asObject(hello);
+  const { to, class: ofClass, life, sequence, identity, address, joinsAppends } = asObject(hello);
   const { clusterId, nodeId, directoryId, founders, release, featureLevel } = asObject(identity);
   const { min, max } = asObject(featureLevel);
   const isValid =
@@ -73,6 +75,7 @@ export function decodeHello(frame: Buffer, headEnd: number): Hello {
     sequence,
     identity: { clusterId, nodeId, directoryId, founders, release, featureLevel: { min, max } },
     address: asAddress(address),
+    joinsAppends: joinsAppends === true,
   };
 }
 

@@ -10,6 +10,8 @@ const NONE = new DataView(new ArrayBuffer(0));
 export class HeadReader {
   #frame: Buffer = Buffer.alloc(0);
   #view: DataView = NONE;
+  /** Position of the frame in `#view`. */
+  #offset = 0;
   #at = 0;
   #end = 0;
 
@@ -19,6 +21,7 @@ export class HeadReader {
     // Consecutive frames in the same memory share its view.
     if (view.buffer !== frame.buffer) this.#view = new DataView(frame.buffer);
     this.#frame = frame;
+    this.#offset = frame.byteOffset;
     this.#at = start;
     this.#end = end;
   }
@@ -44,7 +47,7 @@ export class HeadReader {
   }
 
   count(): number {
-    return this.#view.getUint32(this.#frame.byteOffset + this.#take(4), true);
+    return this.#view.getUint32(this.#offset + this.#take(4), true);
   }
 
   /** Reads the length of a list whose elements have at least `sizeBytesMin` each. */
@@ -57,10 +60,11 @@ export class HeadReader {
 
   /** Reads an index, term or id: an integer from 0 to 2^53 - 1. */
   number(): number {
-    const value = this.#view.getFloat64(this.#frame.byteOffset + this.#take(8), true);
+    const value = this.#view.getFloat64(this.#offset + this.#take(8), true);
     if (!Number.isSafeInteger(value) || value < 0)
       throw new WireError('protocol', `${value} is not a number of Raft's`);
-    return value;
+    // Without `trunc`, V8 would store the number as a double, and from then on the same field of all such objects.
+    return Math.trunc(value);
   }
 
   uuid(): string {
@@ -72,6 +76,14 @@ export class HeadReader {
   bytes(length: number): Buffer {
     const at = this.#take(length);
     return this.#frame.subarray(at, at + length);
+  }
+
+  /** Reads `length` bytes, and returns whether `other` begins with them. */
+  matches(other: Buffer, length: number): boolean {
+    const frame = this.#frame;
+    const from = this.#take(length);
+    for (let at = 0; at < length; at++) if (frame[from + at] !== other[at]) return false;
+    return true;
   }
 
   text(length: number): string {

@@ -1,5 +1,6 @@
 export { type Budgets, chargeOf, type SendBudget } from './budget.ts';
 export { createEncryptedNetwork } from './encrypted-network.ts';
+export { readsLater } from './frame-payloads.ts';
 export { isOtherCluster } from './handshake.ts';
 export { defaultLimits, type TransportLimits } from './limits.ts';
 export { transportFamilies } from './metric-families.ts';

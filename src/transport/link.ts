@@ -156,7 +156,7 @@ export class Link {
     this.#state = 'open';
     this.#failures = Math.min(this.#failures, FAILURES_KEPT);
     this.#openedMs = this.#context.nowMs();
-    this.outbox.open(this.#connection!);
+    this.outbox.open(this.#connection!, hello.joinsAppends);
     this.#owner.opened(this, hello);
     return undefined;
   }

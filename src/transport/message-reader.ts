@@ -1,4 +1,5 @@
 import { crc32c } from '@node-rs/crc32';
+import { NO_ITEMS, SharedBuffer } from '../base/index.ts';
 import {
   type Entry,
   EntryKind,
@@ -30,8 +31,8 @@ const KINDS: ReadonlySet<number> = new Set(Object.values(EntryKind));
 const ENTRY_BYTES_MIN = 8 + DESCRIPTOR_BYTES;
 const PARTITION_MAX = 2 ** 31 - 1;
 
-/** Receives a message. `release` returns the memory of its payloads to the pool. */
-export type Deliver = (group: GroupId, message: Message, release: (() => void) | undefined, sizeBytes: number) => void;
+/** Receives a message. See MessageHandler for `memory`. */
+export type Deliver = (group: GroupId, message: Message, memory: SharedBuffer | undefined) => void;
 
 interface RecordHead {
   readonly type: number;
@@ -48,8 +49,9 @@ export class MessageReader {
   readonly #head = new HeadReader();
   readonly #groups: GroupId[] = [];
   /** Memory that contains the payloads; the next one starts at #payloadAt. */
-  #payloads: Buffer = Buffer.alloc(0);
+  #payloads: Buffer = NOTHING;
   #payloadAt = 0;
+  #payloadsEnd = 0;
 
   /** All messages get these values of `from` and `to`, because the connection determines them. */
   constructor(from: NodeId, to: NodeId, pool: FrameMemory) {
@@ -65,44 +67,40 @@ export class MessageReader {
     const head = this.#head;
     head.begin(frame, FRAME_HEADER_BYTES, headEnd);
     while (head.remaining > 0) {
-      const before = head.remaining;
       const { type, group, term, ids } = this.#record();
       const message = this.#plain(type, term);
-      deliver(group, ids === undefined ? message : { ...message, ...ids }, undefined, before - head.remaining);
+      deliver(group, ids === undefined ? message : { ...message, ...ids }, undefined);
     }
     head.finish();
   }
 
   /**
-   * Decodes a frame of one message with payloads. `own`: the pool buffer that starts with this frame and is not written
-   * to any more; undefined: the payloads are copied.
+   * Decodes a frame of messages with payloads, and delivers them if all are valid. `own`: the pool buffer that starts
+   * with this frame and is not written to any more.
    */
   payload(frame: Buffer, headEnd: number, own: Buffer | undefined, deliver: Deliver): void {
-    const payloadBytes = frame.length - headEnd;
-    const memory = own ?? this.#pool.acquire(payloadBytes);
-    if (own === undefined) frame.copy(memory, 0, headEnd);
-    this.#payloads = own === undefined ? memory.subarray(0, payloadBytes) : frame;
-    this.#payloadAt = own === undefined ? 0 : headEnd;
+    const pool = this.#pool;
+    const isKept = own !== undefined && pool.isLarge(own);
+    const memory = isKept ? new SharedBuffer(own, pool) : pool.copies.copy(frame, headEnd, frame.length);
+    this.#payloads = memory.bytes;
+    this.#payloadAt = isKept ? headEnd : pool.copies.at;
+    this.#payloadsEnd = this.#payloadAt + frame.length - headEnd;
     const head = this.#head;
     head.begin(frame, FRAME_HEADER_BYTES, headEnd);
-    const { type, group, term, ids } = this.#record();
-    const message = this.#withPayloads(type, term);
-    const end = own === undefined ? payloadBytes : frame.length;
-    if (head.remaining > 0 || this.#payloadAt !== end)
-      throw new WireError('protocol', 'a frame is longer than its contents');
+    const groups: GroupId[] = [];
+    const messages: Message[] = [];
+    do {
+      const { type, group, term, ids } = this.#record();
+      const message = this.#withPayloads(type, term);
+      groups.push(group);
+      messages.push(ids === undefined ? message : { ...message, ...ids });
+    } while (head.remaining > 0);
+    if (this.#payloadAt !== this.#payloadsEnd) throw new WireError('protocol', 'a frame is longer than its contents');
     head.finish();
     this.#payloads = NOTHING;
-    const release = this.#pool.takesBack(memory) ? this.#releaseOnce(memory) : undefined;
-    deliver(group, ids === undefined ? message : { ...message, ...ids }, release, frame.length);
-  }
-
-  /** Ignores repeated calls: memory released twice would be used by two messages. */
-  #releaseOnce(memory: Buffer): () => void {
-    let isHeld = true;
-    return () => {
-      if (isHeld) this.#pool.release(memory);
-      isHeld = false;
-    };
+    if (own !== undefined && !isKept) pool.release(own);
+    for (let at = 0; at < messages.length; at++) deliver(groups[at]!, messages[at]!, memory);
+    memory.release();
   }
 
   /** Reads the fields common to all messages, and any group definitions before them. */
@@ -142,7 +140,10 @@ export class MessageReader {
       case CACHED_APPEND:
         return this.#append(type, term, false);
       case MessageType.AppendResponse: {
-        const [index, reject, hintIndex, hintTerm] = [head.number(), head.flag(), head.number(), head.number()];
+        const index = head.number();
+        const reject = head.flag();
+        const hintIndex = head.number();
+        const hintTerm = head.number();
         if (reject || hintIndex !== 1) return { type, from, to, term, index, reject, hintIndex, hintTerm };
         return { type, from, to, term, index, reject, hintIndex: 0, hintTerm, commitMayWait: true };
       }
@@ -212,7 +213,7 @@ export class MessageReader {
     const prevIndex = head.number();
     const prevTerm = head.number();
     const commit = head.number();
-    const entries = hasEntries ? this.#entries(prevIndex) : [];
+    const entries = hasEntries ? this.#entries(prevIndex) : NO_ITEMS;
     const type = MessageType.Append;
     const message = { type, from: this.#from, to: this.#to, term, prevIndex, prevTerm, commit, entries };
     return wireType === CACHED_APPEND ? { ...message, isCached: true } : message;
@@ -221,11 +222,11 @@ export class MessageReader {
   #entries(prevIndex: number): readonly Entry[] {
     const count = this.#head.length(ENTRY_BYTES_MIN);
     if (!Number.isSafeInteger(prevIndex + count)) throw new WireError('protocol', 'an index is too large');
-    const entries: Entry[] = [];
+    const entries = new Array<Entry>(count);
     for (let index = prevIndex + 1; index <= prevIndex + count; index++) {
       const term = this.#head.number();
       const { kind, data } = this.#described();
-      entries.push({ index, term, kind, data });
+      entries[index - prevIndex - 1] = { index, term, kind, data };
     }
     return entries;
   }
@@ -262,7 +263,7 @@ export class MessageReader {
       throw new WireError('protocol', `unknown kind of entry: ${kind}`);
     }
     const at = this.#payloadAt;
-    if (at + sizeBytes > this.#payloads.length) throw new WireError('protocol', 'a payload is longer than its frame');
+    if (at + sizeBytes > this.#payloadsEnd) throw new WireError('protocol', 'a payload is longer than its frame');
     const data = this.#payloads.subarray(at, at + sizeBytes);
     this.#payloadAt = at + sizeBytes;
     if (checkedBy === CheckedBy.Whole) {
@@ -274,8 +275,7 @@ export class MessageReader {
   }
 
   #checkBatch(kind: EntryKind, data: Buffer, checksum: number): void {
-    const prefix = this.#head.bytes(BATCH_PREFIX_BYTES);
-    if (!isBatch(kind, data) || prefix.compare(data, 0, BATCH_PREFIX_BYTES) !== 0) {
+    if (!this.#head.matches(data, BATCH_PREFIX_BYTES) || !isBatch(kind, data)) {
       throw new WireError('corrupt', `the start of a batch of ${data.length} bytes differs from its copy in the head`);
     }
     if (batchChecksum(data) !== checksum || computeBatchChecksum(data) !== checksum) {

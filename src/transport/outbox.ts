@@ -1,7 +1,8 @@
 import type { Connection, FlushQueue } from '../base/index.ts';
 import type { Message } from '../raft/index.ts';
 import type { FrameMemory } from './frame-memory.ts';
-import { FrameWriter, type Piece } from './frame-writer.ts';
+import type { Piece } from './frame-payloads.ts';
+import { FrameWriter } from './frame-writer.ts';
 import type { TransportMetrics } from './metrics.ts';
 import type { GroupId } from './types.ts';
 import type { FrameType } from './wire.ts';
@@ -54,9 +55,10 @@ export class Outbox {
     return this.#connection !== undefined;
   }
 
-  /** Sends to this connection from now on. */
-  open(connection: Connection): void {
+  /** Sends to this connection from now on. See Hello for `joinsAppends`. */
+  open(connection: Connection, joinsAppends = false): void {
     this.close();
+    this.#writer.joinsAppends = joinsAppends;
     this.#connection = connection;
   }
 

@@ -1,4 +1,12 @@
-import { assert, BufferPool, FlushQueue, type NetworkListener, newUuid, type Timer } from '../base/index.ts';
+import {
+  assert,
+  BufferPool,
+  FlushQueue,
+  type NetworkListener,
+  newUuid,
+  type SharedBuffer,
+  type Timer,
+} from '../base/index.ts';
 import { type Message, MessageType, type NodeId } from '../raft/index.ts';
 import { type Budgets, chargeOf } from './budget.ts';
 import { TransportContext } from './context.ts';
@@ -74,7 +82,7 @@ class NodeTransport implements Transport {
       pool: new FrameMemory(options.buffers ?? new BufferPool(), SMALL_POOL_BYTES_MAX),
       flushQueue: new FlushQueue(options.clock, options.network.afterTurn),
       life: newUuid(options.random),
-      deliver: (group, message, release) => this.#deliver(group, message, release),
+      deliver: (group, message, memory) => this.#deliver(group, message, memory),
     });
     this.#context.onCondition = (id, condition) => {
       const peer = this.#peers.get(id);
@@ -170,12 +178,11 @@ class NodeTransport implements Transport {
     this.#muteHandler = handler;
   }
 
-  #deliver(group: GroupId, message: Message, release: (() => void) | undefined): void {
+  #deliver(group: GroupId, message: Message, memory: SharedBuffer | undefined): void {
     this.metrics.counters(rpcTypeOf[message.type]!).received++;
     this.#peers.get(message.from)?.roundTrips.received(group, message);
     const bytes = message.type === MessageType.Append ? chargeOf(message.entries) : 0;
-    if (this.#isStopped || this.#handler === undefined) release?.();
-    else this.#handler(group, message, release);
+    if (!this.#isStopped) this.#handler?.(group, message, memory);
     if (bytes > 0) this.#context.grants.received(message.from, bytes);
     if (++this.#deliveries % DELIVERIES_PER_LOOK === 0) this.#pingIfOverdue();
   }

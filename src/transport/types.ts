@@ -1,4 +1,4 @@
-import type { BufferPool, Clock, Logger, Network, NetworkAddress, Random, Uuid } from '../base/index.ts';
+import type { BufferPool, Clock, Logger, Network, NetworkAddress, Random, SharedBuffer, Uuid } from '../base/index.ts';
 import type { Message, NodeId } from '../raft/index.ts';
 import type { Budgets } from './budget.ts';
 import type { TransportLimits } from './limits.ts';
@@ -65,12 +65,10 @@ export interface PeerEvent {
 }
 
 /**
- * Handles a received message. Payloads of entries are views of memory that is not written to any more. Calling
- * `release` once, when none of them is needed, returns the memory to the pool; without that call it is
- * garbage-collected. `release` is undefined if there is nothing to return. `group` is the same object for all messages
- * of a group on one connection.
+ * Handles a received message. Its payloads are views of `memory`, which is reused after the call unless the handler
+ * retains or abandons it. `group` is the same object for all messages of a group on one connection.
  */
-export type MessageHandler = (group: GroupId, message: Message, release: (() => void) | undefined) => void;
+export type MessageHandler = (group: GroupId, message: Message, memory: SharedBuffer | undefined) => void;
 
 /** Handles a call. The caller receives the message of an error that it throws. The handler owns the payload. */
 export type CallHandler = (from: NodeId, payload: Buffer) => Promise<Buffer> | Buffer;
@@ -92,8 +90,8 @@ export interface Transport {
   /**
    * Queues a Raft message for `message.to`, in order. It is sent at the end of this turn of the event loop. Appends and
    * snapshots have their own connection, so that heartbeats, votes and responses never wait for data. Returns false if
-   * the message was dropped because the peer is disconnected or its queue is full. Payloads of entries are sent without
-   * a copy and must not change until `done` is called. That happens exactly once; for a dropped message before `send`
+   * the message was dropped because the peer is disconnected or its queue is full. Large payloads (`readsLater`) are sent
+   * without a copy and must not change until `done` is called. That happens exactly once; for a dropped message before `send`
    * returns.
    */
   send(group: GroupId, message: Message, done?: () => void): boolean;

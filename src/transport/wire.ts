@@ -33,7 +33,7 @@ export const FrameType = {
   Pong: 4,
   /** Any number of Raft messages without payloads, such as the heartbeats of all groups. */
   Messages: 5,
-  /** One Raft message with payloads. */
+  /** One Raft message with payloads; or any number of appends, if the receiver's Hello has `joinsAppends`. */
   Payload: 6,
   Call: 7,
   Answer: 8,

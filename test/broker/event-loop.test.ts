@@ -17,7 +17,7 @@ afterEach(() => broker.stop());
 
 test('a Produce request for many partitions is appended in steps, and before the next one of its client', async () => {
   broker = await TestBroker.start({ clock: slowClock() });
-  const partitions = broker.topic('t', 100);
+  const partitions = broker.topic('t', 200);
   const client = await broker.client();
   const partitionData = partitions.map(({ partition: index }) => ({ index, records: batchOf('a') }));
   const body = { acks: -1, timeoutMs: 1000, topicData: [{ name: 't', partitionData }] };

@@ -10,6 +10,7 @@ import {
   type ProduceRequestInput,
   type ProduceResponse,
 } from '../../src/protocol/index.ts';
+import { Moment } from '../../src/replication/index.ts';
 import { HeldThreads } from '../codecs/held-threads.ts';
 import { eventually } from '../support/patience.ts';
 import { requestFrame, type WireClient } from '../support/wire-client.ts';
@@ -113,6 +114,7 @@ describe('a produce request', () => {
         origin: 'client',
         timeoutMs: 4321,
         apiVersion: 6,
+        moment: new Moment(),
         followsUnacknowledged: false,
         recordsVerdict: undefined,
         guard: undefined,

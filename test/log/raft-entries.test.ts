@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { copiedEntries } from '../../sim/group/storage/copied-entries.ts';
 import { SimulatedDisk } from '../../sim/world/disk.ts';
 import { SeededRandom } from '../../sim/world/random.ts';
+import { SharedBuffer } from '../../src/base/index.ts';
 import {
   DEFAULT_LOG_SETTINGS,
   encodeLogStart,
@@ -33,13 +34,15 @@ async function openLog(manager: LogManager): Promise<PartitionLog> {
   return log;
 }
 
-/** A log with one `owned` entry in memory; `fill` evicts it. */
+/** A log with one entry in a shared buffer; `fill` evicts it. */
 async function ownedEntry() {
   const manager = await openOn(memoryDisk(), { tailBytesMax: 20_000 });
   const writer = await Writer.open(manager);
   let released = 0;
-  const entry = data(1, 0, 1, 2000);
-  writer.log.append([entry], undefined, { owned: true, onReleased: () => released++ });
+  const entry = data(1, 0, 1, 5000);
+  const memory = new SharedBuffer(entry.data, { release: () => released++ });
+  writer.log.append([entry], undefined, { memory });
+  memory.release();
   const fill = async (): Promise<void> => {
     for (let at = 0; at < 40; at++) {
       await manager.waitForRoom();
@@ -50,11 +53,14 @@ async function ownedEntry() {
   return { manager, writer, released: () => released, fill, entry };
 }
 
-test('owned memory is not copied, and is released after its last use', async () => {
+test('an entry in a shared buffer is not copied, and the buffer is released after its last use', async () => {
   const { manager, writer, released, fill, entry } = await ownedEntry();
   await passTurns(300);
   const read = await writer.log.read({ offset: 0, endOffset: 1, bytesMax: 1 << 20, atLeastOneBatch: true });
-  assert.equal(read.buffers[0], entry.data);
+  assert.deepEqual(
+    [read.buffers[0]!.buffer === entry.data.buffer, read.buffers[0]!.byteOffset],
+    [true, entry.data.byteOffset],
+  );
   read.release();
   await fill();
   assert.equal(released(), 1);

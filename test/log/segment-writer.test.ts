@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SimulatedDisk } from '../../sim/world/disk.ts';
 import { SeededRandom } from '../../sim/world/random.ts';
-import { BackgroundScheduler, DEFAULT_LIMITS, type Random, systemRandom } from '../../src/base/index.ts';
+import { BackgroundScheduler, BufferPool, DEFAULT_LIMITS, type Random, systemRandom } from '../../src/base/index.ts';
 import { FileCache } from '../../src/log/disk/file-cache.ts';
 import { DEFAULT_LOG_SETTINGS, type Disk, type DiskFile, type LogSettings } from '../../src/log/index.ts';
 import { newLogMetrics } from '../../src/log/metrics.ts';
@@ -11,6 +11,7 @@ import { type FlushableLog, type FlushExtent, SegmentWriter } from '../../src/lo
 import { DerivedState } from '../../src/log/state/derived-state.ts';
 import { emptyLogImage } from '../../src/log/state/log-image.ts';
 import { ProducerLimit } from '../../src/log/state/producer-limit.ts';
+import { EntryMemory } from '../../src/log/tail/entry-memory.ts';
 import { MemoryTail } from '../../src/log/tail/memory-tail.ts';
 import { TailBudget } from '../../src/log/tail/tail-budget.ts';
 import { TailEntry } from '../../src/log/tail/tail-entry.ts';
@@ -48,12 +49,15 @@ class Source implements FlushableLog {
   readonly lastIndex = Number.MAX_SAFE_INTEGER;
   readonly segments: SegmentSet;
   readonly fail = assert.ifError;
+  flushedIndex = 0;
   flushedOffset = 0;
   readonly isReplacing = false;
+  isFollower = false;
   readonly removed = false;
   written = Buffer.alloc(0);
   #waiting: TailEntry[] = [];
   #index = 0;
+  readonly #memory = new EntryMemory(new BufferPool(), 1 << 20);
 
   constructor(settings: Partial<LogSettings> = {}) {
     const image = emptyLogImage(ID, 1);
@@ -73,8 +77,9 @@ class Source implements FlushableLog {
 
   add(bytes: number, timestamp = 1_000): void {
     const data = batch({ baseOffset: this.#index, values: ['x'.repeat(bytes)], timestamps: [timestamp] });
-    const entry = { index: ++this.#index, term: 1, kind: EntryKind.Data, data };
-    this.#waiting.push(new TailEntry(owner, 1, entry, 0, { bytes: data, lease: undefined }));
+    const entry = new TailEntry({ ...owner, number: 1 }, ++this.#index, 1, EntryKind.Data, data, 0);
+    this.#memory.keep(entry, data, undefined);
+    this.#waiting.push(entry);
     this.written = Buffer.concat([this.written, data]);
   }
 
@@ -88,6 +93,7 @@ class Source implements FlushableLog {
 
   onFlushed(last: TailEntry): void {
     this.#waiting = this.#waiting.filter(({ index }) => index > last.index);
+    this.flushedIndex = last.index;
     this.flushedOffset = last.nextOffset;
   }
 }
@@ -167,4 +173,21 @@ test('a log that grows fast again is written past the page cache again, and no b
   await files.use(segment.path, {}, (file) => file.read(found, 0, found.length, 0));
   assert.ok(found.equals(source.written));
   assert.equal(segment.sizeBytes, source.written.length);
+});
+
+test('a follower writes past the page cache what a leader keeps there for its consumers', async () => {
+  for (const isFollower of [false, true]) {
+    const writes: Write[] = [];
+    const disk = watched(new SimulatedDisk({ random: new SeededRandom(5) }).mount(), writes);
+    const source = Object.assign(new Source(), { isFollower });
+    const writer = newWriter(disk, new FileCache(disk, 8), systemRandom);
+    source.add(100);
+    await writer.flush(source);
+    source.add(3 * BLOCK);
+    await writer.flush(source, 'whole-blocks');
+    assert.deepEqual(
+      writes.filter(({ direct }) => direct),
+      isFollower ? [{ direct: true, from: BLOCK, to: 3 * BLOCK }] : [],
+    );
+  }
 });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { afterEach, beforeEach, test } from 'node:test';
 import { SimulatedDisk } from '../../sim/world/disk.ts';
 import { SeededRandom } from '../../sim/world/random.ts';
-import { silentLogger, systemClock, systemRandom } from '../../src/base/index.ts';
+import { SharedBuffer, silentLogger, systemClock, systemRandom } from '../../src/base/index.ts';
 import { ServerConfig } from '../../src/config/index.ts';
 import {
   DEFAULT_LOG_SETTINGS,
@@ -13,7 +13,8 @@ import {
   openLogManager,
 } from '../../src/log/index.ts';
 import type { UnifiedLog } from '../../src/log/unified-log.ts';
-import { buildBatch, ErrorCode, readRecords } from '../../src/protocol/index.ts';
+import { buildBatch, ErrorCode, iterateBatches, readRecords } from '../../src/protocol/index.ts';
+import { PromisedAppend } from '../../src/replication/append/pending-append.ts';
 import { type Acks, type AppendOptions, type Partition, ReplicaManager } from '../../src/replication/index.ts';
 
 const id: LogId = { topic: 'orders', topicId: 'AAAAAAAAAAAAAAAAAAAAAQ', partition: 0 };
@@ -60,7 +61,10 @@ function batchOf(values: readonly string[], options: Parameters<typeof buildBatc
 
 async function stored(): Promise<string[]> {
   const read = await partition.read(0, 1 << 20, true, false);
-  const values = read.buffers.flatMap((buffer) => readRecords(buffer, 0, { uncompressedBytesMax: 1 << 20 }));
+  const batches = Buffer.concat(read.buffers);
+  const values = [...iterateBatches(batches)].flatMap((at) =>
+    readRecords(batches, at, { uncompressedBytesMax: 1 << 20 }),
+  );
   const texts = values.map(({ offset, value }) => `${offset} ${value}`);
   read.release();
   return texts;
@@ -115,23 +119,26 @@ test('a caller can reuse the memory of a batch once the append is answered', asy
   assert.deepEqual(await stored(), [`0 ${'x'.repeat(100_000)}`]);
 });
 
-test('transferred memory is kept instead of a copy while the log serves it, unless the batch is a small part of it', async () => {
-  let givenBack = 0;
-  const memoryOf = (sizeBytes: number) => ({ sizeBytes, take: () => () => void givenBack++ });
+test('a batch stays in the shared buffer of its request, and is copied if it lies elsewhere', async () => {
+  const submit = (batch: Buffer, memory: SharedBuffer) => {
+    const pending = new PromisedAppend();
+    partition.submit(batch, asked(), pending, memory);
+    memory.release();
+    return pending.result;
+  };
   const batch = batchOf(['x'.repeat(10_000)]);
-  await partition.append(batch, asked(), memoryOf(batch.length + 50));
+  await submit(batch, new SharedBuffer(batch, { release: () => assert.fail('the log still has the batch') }));
   const read = await partition.read(0, 1 << 20, true, false);
   assert.equal(read.buffers[0]!.buffer, batch.buffer);
   assert.equal(read.buffers[0]!.byteOffset, batch.byteOffset);
   read.release();
-  assert.equal(givenBack, 0);
 
-  const small = batchOf(['y']);
-  const untouched = { sizeBytes: 2 * small.length, take: () => assert.fail('the batch is a small part of the memory') };
-  await partition.append(small, asked(), untouched);
-  small.fill(0);
+  const other = batchOf(['y']);
+  let givenBack = 0;
+  await submit(other, new SharedBuffer(Buffer.alloc(100), { release: () => givenBack++ }));
+  other.fill(0);
   assert.deepEqual(await stored(), [`0 ${'x'.repeat(10_000)}`, '1 y']);
-  assert.equal(givenBack, 0);
+  assert.equal(givenBack, 1);
 });
 
 test('listeners are called once for several records that are committed together', async () => {

@@ -55,14 +55,15 @@ function judge(
   records: Buffer,
   changes: Partial<PartitionSettings> = {},
   { verdict = { kind: 'ok' }, ...options }: Partial<AppendOptions> & { verdict?: SequenceCheck } = {},
-): AppendVerdict {
+) {
   const log = {
     id: { topic: 'orders', topicId: '', partition: 3 },
     producers: { checkSequence: () => verdict, find: () => undefined, list: () => [] },
   } as unknown as PartitionLog;
   const guards = new TransactionGuards({ log, term: 1, isLeader: true });
   const asked: AppendOptions = { acks: -1, origin: 'client', timeoutMs: 1000, apiVersion: 12, ...options };
-  return validateAppend(records, asked, { ...settings, ...changes }, log, NOW, guards);
+  const judged = validateAppend(records, asked, { ...settings, ...changes }, log, NOW, guards);
+  return judged.kind === 'accepted' ? { ...judged, batch: judged.recompressed ?? records } : judged;
 }
 
 function batch(options: BatchOptions = {}, timestamps: readonly number[] = [NOW, NOW + 1]): Buffer {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { BufferPool } from '../../src/base/index.ts';
+import { BufferPool, type SharedBuffer } from '../../src/base/index.ts';
 import { EntryKind, type Message, MessageType } from '../../src/raft/index.ts';
 import { decodeCall } from '../../src/transport/calls.ts';
 import { FrameMemory } from '../../src/transport/frame-memory.ts';
@@ -131,8 +131,9 @@ const conversations = fc.tuple(
   fc.array(fc.tuple(fc.nat(3), messages), { maxLength: 12 }),
 );
 
-function encode(sent: readonly Sent[]): Buffer {
+function encode(sent: readonly Sent[], joinsAppends = true): Buffer {
   const writer = new FrameWriter(pool);
+  writer.joinsAppends = joinsAppends;
   for (const { group, message } of sent) writer.message(group, message, undefined);
   return Buffer.concat(writer.take().map(({ bytes }) => bytes));
 }
@@ -142,7 +143,8 @@ function receive(bytes: Buffer, pieceSizes: readonly number[], received: Sent[])
   const messageReader = new MessageReader(1, 2, pool);
   const reader = new FrameReader(pool, FRAME_BYTES_MAX, (frame, own) => {
     const headEnd = checkFrame(frame);
-    const deliver = (group: GroupId, message: Message): void => {
+    const deliver = (group: GroupId, message: Message, memory: SharedBuffer | undefined): void => {
+      memory?.retain();
       received.push({ group, message });
     };
     if (frameType(frame) === FrameType.Messages) messageReader.messages(frame, headEnd, deliver);
@@ -180,14 +182,33 @@ test('messages are decoded as they were encoded, however their bytes are split',
     maxLength: 4,
   });
   await fc.assert(
-    fc.property(conversations, sizes, (conversation, pieceSizes) => {
+    fc.property(conversations, sizes, fc.boolean(), (conversation, pieceSizes, joinsAppends) => {
       const sent = sentOf(conversation);
       const received: Sent[] = [];
-      receive(encode(sent), pieceSizes, received);
+      receive(encode(sent, joinsAppends), pieceSizes, received);
       assert.deepEqual(received, sent);
     }),
     { numRuns: 150 },
   );
+});
+
+test('the appends of all groups share frames of 1 MiB, unless the receiver reads only one from each', () => {
+  const sent = Array.from({ length: 300 }, (_, partition): Sent => {
+    const entries = [{ index: 5, term: 2, kind: EntryKind.Data, data: batchOf(5_000, partition % 256) }];
+    const envelope = { from: 1, to: 2, term: 2, prevIndex: 4, prevTerm: 2, commit: 4 };
+    const group = { topicId: 'AAECAwQFBgcICQoLDA0ODw', partition };
+    return { group, message: { type: MessageType.Append, ...envelope, entries } };
+  });
+  const frameCounts = [true, false].map((joinsAppends) => {
+    const bytes = encode(sent, joinsAppends);
+    const received: Sent[] = [];
+    receive(bytes, [65_536], received);
+    assert.deepEqual(received, sent);
+    let count = 0;
+    for (let at = 0; at < bytes.length; at += bytes.readUInt32LE(at)) count++;
+    return count;
+  });
+  assert.deepEqual(frameCounts, [2, 300]);
 });
 
 test('a changed byte is detected before its message is delivered', async () => {

@@ -51,7 +51,7 @@ test('messages of all sizes arrive in order, and the sender learns when their me
   const sizes = [61, 1_024, 1_025, 16_000, 40_000, 130_000, 1_000_000, 5_000_000, 100];
   const arrived = Promise.withResolvers<void>();
   let next = 0;
-  nodes.two.onMessage((group, message, release) => {
+  nodes.two.onMessage((group, message) => {
     if (message.type !== MessageType.Append) return;
     assert.deepEqual(group, GROUP);
     assert.equal(message.from, 1);
@@ -59,7 +59,6 @@ test('messages of all sizes arrive in order, and the sender learns when their me
     assert.deepEqual(first?.data, batchOf(sizes[next]!, next));
     assert.deepEqual(second?.data, Buffer.alloc(10, next));
     next++;
-    release?.();
     if (next === sizes.length) arrived.resolve();
   });
   let freed = 0;
@@ -233,10 +232,9 @@ test('the queue for a receiver that does not read is bounded', async () => {
   const received: number[] = [];
   const last = Promise.withResolvers<void>();
   let lastSent = -1;
-  nodes.two.onMessage((_group, message, release) => {
+  nodes.two.onMessage((_group, message) => {
     if (message.type !== MessageType.Append) return;
     received.push(message.prevIndex);
-    release?.();
     if (message.prevIndex === lastSent) last.resolve();
   });
   const data = batchOf(100_000, 1);

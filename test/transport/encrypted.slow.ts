@@ -34,10 +34,9 @@ async function exchange(first: object, second: object): Promise<void> {
   const sizes = [61, 16_000, 130_000, 3_000_000, 100];
   const arrived = Promise.withResolvers<void>();
   let next = 0;
-  two.transport.onMessage((_group, message, release) => {
+  two.transport.onMessage((_group, message) => {
     if (message.type !== MessageType.Append) return;
     assert.deepEqual(message.entries[0]?.data, batchOf(sizes[next]!, next));
-    release?.();
     if (++next === sizes.length) arrived.resolve();
   });
   for (const [index, size] of sizes.entries())

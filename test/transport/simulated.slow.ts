@@ -84,7 +84,7 @@ class Scene {
       assert.equal(from, 1);
       return payload;
     });
-    transport.onMessage((_group, message, release) => {
+    transport.onMessage((_group, message) => {
       if (message.type === MessageType.Heartbeat) this.heartbeats.push({ life: message.term, number: message.commit });
       else if (message.type === MessageType.Append) {
         const [entry] = message.entries;
@@ -92,7 +92,6 @@ class Scene {
         assert(entry.data.equals(batchOf(entry.data.length, message.prevIndex % 251)), 'what arrives is what was sent');
         this.appends.push({ life: message.term, number: message.prevIndex });
       } else assert.fail(`unexpected message ${message.type}`);
-      release?.();
     });
   }
 

@@ -59,7 +59,7 @@ const OPS: Readonly<Record<string, ConfChangeOp>> = {
 };
 
 function checkConfChanges(vector: ConfChangeCase): string | undefined {
-  const tracker = new Tracker(1, 1);
+  const tracker = new Tracker(1, 1, 1);
   for (const [at, step] of vector.steps.entries()) {
     const result = reconfigure(tracker.membership, step);
     if (result.ok === (step.refused === true)) {

@@ -20,6 +20,8 @@ export interface GroupPlan {
   readonly heartbeatTicks: number;
   /** Whether election timeouts grow when elections follow each other quickly. Missing in older plans: they do not. */
   readonly backsOff?: boolean;
+  /** Whether a leader stores its writes itself, as a broker does. Missing in older plans: they are in works. */
+  readonly storesProposals?: boolean;
   /**
    * How the core learns that its writes are durable: from `onAppended`, or from their responses. `serial` is like
    * `appended`, but takes no Ready during a write, so that the next one combines many events.

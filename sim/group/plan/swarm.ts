@@ -101,7 +101,12 @@ function singleFaultsPlan(seed: number, layer: Layer): Plan {
   return {
     seed,
     layer,
-    group: { ...group, firstId: firstIdOf(seed), backsOff: group.storageMode !== 'responses' && seed % 2 === 0 },
+    group: {
+      ...group,
+      firstId: firstIdOf(seed),
+      backsOff: group.storageMode !== 'responses' && seed % 2 === 0,
+      storesProposals: group.storageMode !== 'responses' && group.storageMode !== 'serial' && seed % 3 !== 0,
+    },
     storage: storagePlan(random),
     limits: { ...logLimits(random), raftOnlyEntriesMax: [1_000, 2, 1_000, 5, 1][seed % 5] },
     load: loadPlan(random, layer),

@@ -61,7 +61,8 @@ export class FetchReader {
     const steps = new FairSteps(this.services.clock);
     for (let index = start; index < fetches.length; index++) {
       if (steps.isOver) await steps.next();
-      await this.#readOne(fetches[index]!);
+      const next = this.#readOne(fetches[index]!);
+      if (next !== undefined) await next;
     }
   }
 

@@ -3,7 +3,7 @@ import type { Uuid } from '../../base/index.ts';
 import type { AbortedTransaction, EpochEnd, LogRead } from '../../log/index.ts';
 import { DamagedRecordsError, LogError } from '../../log/index.ts';
 import { batchHeader, ErrorCode, iterateBatches } from '../../protocol/index.ts';
-import type { Partition } from '../../replication/index.ts';
+import type { Partition, PartitionStatus } from '../../replication/index.ts';
 import { epochEnd } from '../partitions/leader-epochs.ts';
 import { epochError, findPartition, findPartitionById, restoringError } from '../partitions/partition-lookup.ts';
 import type { HandlerServices } from '../types.ts';
@@ -47,7 +47,8 @@ export class PartitionFetch implements PartitionOutcome {
   #hasRecords = false;
   /** Records from the store came with aborted transactions. A restored log can lack their markers, so nothing may follow. */
   #isComplete = false;
-  #leaderEpoch = -1;
+  /** The partition's status when it was last read, which takes as long as a read from memory. */
+  #status: PartitionStatus | undefined;
   /** The error is that of an unfinished restore. It waits like an empty response, since clients ask again at once. */
   #isRestoring = false;
 
@@ -78,7 +79,7 @@ export class PartitionFetch implements PartitionOutcome {
 
   /** There is no news until the partition advances. False for a follower without a leader, which may never advance. */
   get quiet(): boolean {
-    const waits = this.fromFollower && this.partition!.status.leaderId < 0;
+    const waits = this.fromFollower && this.#status!.leaderId < 0;
     return !this.urgent && !this.#isRestoring && this.sizeBytes === 0 && this.#caughtUp && !waits;
   }
 
@@ -86,12 +87,14 @@ export class PartitionFetch implements PartitionOutcome {
   get outdated(): boolean {
     const { partition } = this;
     if (partition === undefined) return false;
-    const { highWatermark, lastStableOffset, logStartOffset, leaderEpoch } = partition.status;
+    const { highWatermark, lastStableOffset, logStartOffset, leaderEpoch, leaderId, isLeader } = partition.status;
     return (
       highWatermark !== this.highWatermark ||
       lastStableOffset !== this.lastStableOffset ||
       logStartOffset !== this.logStartOffset ||
-      leaderEpoch !== this.#leaderEpoch
+      leaderEpoch !== this.#status!.leaderEpoch ||
+      leaderId !== this.#status!.leaderId ||
+      isLeader !== this.#status!.isLeader
     );
   }
 
@@ -106,7 +109,7 @@ export class PartitionFetch implements PartitionOutcome {
 
   /** A replica that does not lead serves this partition. */
   get fromFollower(): boolean {
-    return this.partition?.status.isLeader === false && this.errorCode === ErrorCode.NONE;
+    return this.#status?.isLeader === false && this.errorCode === ErrorCode.NONE;
   }
 
   /**
@@ -123,17 +126,18 @@ export class PartitionFetch implements PartitionOutcome {
     if (this.#isRestoring) return undefined;
     const partition = this.#find(services, terms);
     if (partition === undefined) return undefined;
-    this.#takeOffsets(partition);
+    const status = this.#status!;
+    this.#takeOffsets(status);
     this.#endOffset = terms.readCommitted ? this.lastStableOffset : this.highWatermark;
     this.#caughtUp = this.#nextOffset >= this.#endOffset;
     if (this.preferredReadReplica !== undefined) return undefined;
-    if (this.#caughtUp && this.sizeBytes === 0 && isCutOff(services, partition)) {
+    if (this.#caughtUp && this.sizeBytes === 0 && !status.isLeader && isCutOff(services, partition)) {
       services.leaderContact.noteStaleRead(partition);
       return this.#fail(ErrorCode.NOT_LEADER_OR_FOLLOWER);
     }
     const room = Math.min(this.request.partitionMaxBytes - this.sizeBytes, bytesMax);
     if (this.#caughtUp || this.#isComplete || (room <= 0 && !atLeastOneBatch)) return undefined;
-    if (this.#nextOffset < partition.status.localStartOffset) {
+    if (this.#nextOffset < status.localStartOffset) {
       this.loading = partition.prepareRead(this.#nextOffset, Math.max(room, 0));
       if (this.loading !== undefined) return undefined;
     }
@@ -144,14 +148,27 @@ export class PartitionFetch implements PartitionOutcome {
           ? this.advance(services, terms, bytesMax, atLeastOneBatch)
           : undefined;
       }
-      return read.then(
-        (result) =>
-          this.#take(partition, result, terms) ? this.advance(services, terms, bytesMax, atLeastOneBatch) : undefined,
-        (error: unknown) => this.#failRead(error),
+      return this.#takeLater(
+        partition,
+        read,
+        terms,
+        this.advance.bind(this, services, terms, bytesMax, atLeastOneBatch),
       );
     } catch (error) {
       return this.#failRead(error);
     }
+  }
+
+  #takeLater(
+    partition: Partition,
+    read: Promise<LogRead>,
+    terms: FetchTerms,
+    readOn: () => undefined | Promise<void>,
+  ): Promise<void> {
+    return read.then(
+      (result) => (this.#take(partition, result, terms) ? readOn() : undefined),
+      (error: unknown) => this.#failRead(error),
+    );
   }
 
   /** For read_committed: sets the aborted transactions. Synchronous if the log of this node knows them. */
@@ -186,10 +203,11 @@ export class PartitionFetch implements PartitionOutcome {
       return this.#fail(restoring);
     }
     this.partition = partition;
-    const { leaderEpoch, failure, isLeader, hasCaughtUp, logStartOffset, logEndOffset } = partition.status;
-    this.#leaderEpoch = leaderEpoch;
+    const { status } = partition;
+    this.#status = status;
+    const { failure, isLeader, hasCaughtUp, logStartOffset, logEndOffset } = status;
     if (failure !== undefined) return this.#fail(ErrorCode.KAFKA_STORAGE_ERROR);
-    const staleEpoch = epochError(partition, request.currentLeaderEpoch);
+    const staleEpoch = epochError({ status }, request.currentLeaderEpoch);
     if (staleEpoch !== ErrorCode.NONE) return this.#fail(staleEpoch);
     const servesAsFollower = terms.anyReplica && services.followerReads && hasCaughtUp;
     if (!isLeader && !servesAsFollower) return this.#fail(ErrorCode.NOT_LEADER_OR_FOLLOWER);
@@ -206,7 +224,9 @@ export class PartitionFetch implements PartitionOutcome {
   /** Checks whether the log still has what the client read last (truncation check of KIP-595). */
   #followsOn(services: HandlerServices, partition: Partition): boolean {
     const { lastFetchedEpoch, fetchOffset } = this.request;
-    const { isLeader, highWatermark } = partition.status;
+    const { isLeader, highWatermark, leaderEpoch } = this.#status!;
+    // The usual case: the current epoch has not ended.
+    if (lastFetchedEpoch === leaderEpoch && fetchOffset <= highWatermark) return true;
     const end = epochEnd(services.metadata, partition, lastFetchedEpoch);
     // A follower may lack records that the client has read elsewhere, and may have to truncate those above its commit
     // index.
@@ -218,11 +238,11 @@ export class PartitionFetch implements PartitionOutcome {
     }
     if (end.leaderEpoch >= lastFetchedEpoch && end.endOffset >= fetchOffset) return true;
     this.divergingEpoch = end;
-    this.#takeOffsets(partition);
+    this.#takeOffsets(this.#status!);
     return false;
   }
 
-  #takeOffsets({ status }: Partition): void {
+  #takeOffsets(status: PartitionStatus): void {
     this.highWatermark = status.highWatermark;
     this.lastStableOffset = status.lastStableOffset;
     this.logStartOffset = status.logStartOffset;
@@ -300,7 +320,6 @@ function hasRecords(batches: Buffer): boolean {
  * the leader.
  */
 function isCutOff(services: HandlerServices, partition: Partition): boolean {
-  if (partition.status.isLeader) return false;
   const patienceMs = services.config.number('follower.read.max.wait.ms');
   return services.leaderContact.isLost(partition, services.clock.monotonicMs(), patienceMs);
 }

@@ -1,4 +1,4 @@
-import type { FlushQueue } from '../../base/index.ts';
+import type { FlushQueue, SharedBuffer } from '../../base/index.ts';
 import type { RequestMetrics } from '../metrics.ts';
 import type { Client } from '../requests/client.ts';
 import type { RequestFailures } from '../requests/failures.ts';
@@ -69,7 +69,7 @@ export class Connection implements ByteReader, TurnTaker, PipelineOwner {
       shared.memory,
       () => (client.login?.awaitsBareMessage === true ? 1 : REQUEST_BYTES_MIN),
       () => (client.login?.isDone === false ? shared.limits.loginBytesMax : shared.limits.requestBytesMax),
-      (frame, pooled) => this.#onFrame(frame, pooled),
+      (frame, memory) => this.#onFrame(frame, memory),
     );
     const socket = readShared(accepted, shared.readBuffer, this, shared.onSlowReads);
     this.#socket = socket;
@@ -180,7 +180,7 @@ export class Connection implements ByteReader, TurnTaker, PipelineOwner {
     this.#shared.onClosed(this);
   }
 
-  #onFrame(frame: Buffer, pooled: Buffer | undefined): void {
+  #onFrame(frame: Buffer, memory: SharedBuffer | undefined): void {
     this.#hasNewFrame = true;
     const { login } = this.client;
     if (login?.awaitsBareMessage === true) {
@@ -188,7 +188,7 @@ export class Connection implements ByteReader, TurnTaker, PipelineOwner {
       return;
     }
     const request = this.#shared.steps.parse(this.client, frame, this.lastActiveMs);
-    if (pooled !== undefined && request.route.appends) request.lend(pooled, this.#shared.memory.frames);
+    if (request.route.appends) request.memory = memory;
     this.#pipeline.add(request);
   }
 

@@ -1,11 +1,13 @@
+import { SharedBuffer } from '../../base/index.ts';
+import { ApiKey } from '../../protocol/index.ts';
 import { InvalidRequest } from '../requests/invalid-request.ts';
 import type { RequestMemory } from './request-memory.ts';
 
 /**
- * Receives each frame without its size prefix, and owns it. `pooled` may be released to `RequestMemory.frames` when
- * nothing refers to the frame any more.
+ * Receives each frame without its size prefix, and owns it. `memory`, which contains it, may be released when the receiver
+ * no longer refers to the frame.
  */
-type OnFrame = (frame: Buffer, pooled: Buffer | undefined) => void;
+type OnFrame = (frame: Buffer, memory: SharedBuffer | undefined) => void;
 
 const SIZE_BYTES = 4;
 /**
@@ -109,13 +111,14 @@ export class FrameAssembler {
 
   #copy(chunk: Buffer, start: number, end: number): void {
     const sizeBytes = end - start;
-    if (!this.#memory.frames.holds(sizeBytes)) {
+    const isProduce = sizeBytes >= 2 && chunk.readInt16BE(start) === ApiKey.Produce;
+    const { frames, copies } = this.#memory;
+    if (!isProduce && !frames.holds(sizeBytes)) {
       this.#onFrame(this.#memory.copyFrame(chunk, start, end), undefined);
       return;
     }
-    const pooled = this.#memory.frames.acquire(sizeBytes);
-    chunk.copy(pooled, 0, start, end);
-    this.#onFrame(pooled.subarray(0, sizeBytes), pooled);
+    const memory = copies.copy(chunk, start, end);
+    this.#onFrame(memory.bytes.subarray(copies.at, copies.at + sizeBytes), memory);
   }
 
   #check(sizeBytes: number): void {
@@ -173,11 +176,11 @@ export class FrameAssembler {
   #finish(): void {
     if (this.#filled < this.#frameBytes) return;
     const frame = this.#frame!;
-    const pooled = this.#pooled;
+    const memory = new SharedBuffer(this.#pooled!, this.#memory.frames);
     this.#frame = undefined;
     this.#pooled = undefined;
     this.#target = undefined;
     this.#memory.releaseAssembling(frame.length);
-    this.#onFrame(frame, pooled);
+    this.#onFrame(frame, memory);
   }
 }

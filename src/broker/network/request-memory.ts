@@ -1,5 +1,4 @@
-import { assert, type BufferPool } from '../../base/index.ts';
-import { ApiKey } from '../../protocol/index.ts';
+import { assert, type BufferPool, SharedCopies } from '../../base/index.ts';
 
 /** A connection that waits for request memory. */
 export interface StalledReader {
@@ -17,6 +16,8 @@ const SLAB_BYTES = 64 * 1024;
 export class RequestMemory {
   /** Pool for large frames. Those of Produce requests return to it when the log no longer needs them. */
   readonly frames: BufferPool;
+  /** For complete frames that are large, or of Produce requests. The log keeps their batches where they are. */
+  readonly copies: SharedCopies;
   /** Counts how often a stalled connection was read again. */
   resumptions = 0;
 
@@ -26,16 +27,14 @@ export class RequestMemory {
   /** Memory of complete requests, until their responses are sent. */
   #requestBytes = 0;
   #stalled = new Set<StalledReader>();
-  // Produce requests have a slab of their own. The log keeps their batches for a while, and thereby the slab: a few
-  // bytes of records would keep a slab full of requests that completed long ago.
-  #produceSlab = Buffer.alloc(0);
-  #produceUsed = 0;
-  #otherSlab = Buffer.alloc(0);
-  #otherUsed = 0;
+  /** For other requests. Handlers may keep parts of them, so a slab is left to the garbage collector. */
+  #slab = Buffer.alloc(0);
+  #slabUsed = 0;
 
   constructor(bytesMax: number, frames: BufferPool) {
     this.#bytesMax = bytesMax;
     this.frames = frames;
+    this.copies = new SharedCopies(frames);
   }
 
   get bytesMax(): number {
@@ -58,8 +57,12 @@ export class RequestMemory {
   /** Copies a complete frame that is too small for the pool out of a buffer that will be reused for the next read. */
   copyFrame(source: Buffer, start: number, end: number): Buffer {
     const sizeBytes = end - start;
-    const produce = sizeBytes >= 2 && source.readInt16BE(start) === ApiKey.Produce;
-    const frame = produce ? this.#fromProduceSlab(sizeBytes) : this.#fromOtherSlab(sizeBytes);
+    if (this.#slabUsed + sizeBytes > this.#slab.length) {
+      this.#slab = Buffer.allocUnsafeSlow(SLAB_BYTES);
+      this.#slabUsed = 0;
+    }
+    const frame = this.#slab.subarray(this.#slabUsed, this.#slabUsed + sizeBytes);
+    this.#slabUsed += sizeBytes;
     source.copy(frame, 0, start, end);
     return frame;
   }
@@ -100,25 +103,5 @@ export class RequestMemory {
       this.resumptions++;
       reader.resumeReading();
     }
-  }
-
-  #fromProduceSlab(sizeBytes: number): Buffer {
-    if (this.#produceUsed + sizeBytes > this.#produceSlab.length) {
-      this.#produceSlab = Buffer.allocUnsafeSlow(SLAB_BYTES);
-      this.#produceUsed = 0;
-    }
-    const start = this.#produceUsed;
-    this.#produceUsed += sizeBytes;
-    return this.#produceSlab.subarray(start, start + sizeBytes);
-  }
-
-  #fromOtherSlab(sizeBytes: number): Buffer {
-    if (this.#otherUsed + sizeBytes > this.#otherSlab.length) {
-      this.#otherSlab = Buffer.allocUnsafeSlow(SLAB_BYTES);
-      this.#otherUsed = 0;
-    }
-    const start = this.#otherUsed;
-    this.#otherUsed += sizeBytes;
-    return this.#otherSlab.subarray(start, start + sizeBytes);
   }
 }

@@ -60,7 +60,7 @@ export function leaderError(partition: Partition): number {
 }
 
 /** Checks the leader epoch of a request (KIP-320): an older epoch is fenced, a newer one is not known here yet. */
-export function epochError(partition: Partition, currentLeaderEpoch: number): number {
+export function epochError(partition: Pick<Partition, 'status'>, currentLeaderEpoch: number): number {
   const { leaderEpoch } = partition.status;
   if (currentLeaderEpoch === NO_EPOCH || currentLeaderEpoch === leaderEpoch) return ErrorCode.NONE;
   return currentLeaderEpoch < leaderEpoch ? ErrorCode.FENCED_LEADER_EPOCH : ErrorCode.UNKNOWN_LEADER_EPOCH;

@@ -1,7 +1,7 @@
 import type { RequestContext } from '../../api/index.ts';
 import type { BatchCheck } from '../../codecs/index.ts';
 import { batchHeader, Compression } from '../../protocol/index.ts';
-import { type AppendResult, checkTerms, type Partition, type RecordsVerdict } from '../../replication/index.ts';
+import { checkTerms, type Partition, type RecordsVerdict } from '../../replication/index.ts';
 import type { BrokerServices } from '../types.ts';
 
 type Verdict = RecordsVerdict | undefined;
@@ -30,27 +30,38 @@ export class BatchChecks {
     return this.#waiting && Promise.allSettled(this.#waiting.values());
   }
 
-  /** Calls `write` after the checks, and after it was called for earlier batches of the partition. */
-  pass(partition: Partition, batch: Buffer, write: (verdict: Verdict) => Promise<AppendResult>): Promise<AppendResult> {
+  /** A promise if the batch, or an earlier one of its partition, needs another thread: pass it to `passLater`. */
+  check(partition: Partition, batch: Buffer): Verdict | Promise<Verdict> {
     const earlier = this.#waiting?.get(partition);
-    const verdict = earlier?.then(() => this.#check(partition, batch)) ?? this.#check(partition, batch);
-    if (!(verdict instanceof Promise)) return write(verdict);
+    return earlier === undefined ? this.#check(partition, batch) : this.#checkAfter(earlier, partition, batch);
+  }
+
+  /** Calls `write` when the verdict is there, and the log has room. */
+  passLater(partition: Partition, verdict: Promise<Verdict>, write: (verdict: Verdict) => void): Promise<void> {
     const { partitions } = this.#services;
     const written = verdict.then(async (found) => {
       // The room that the request had at its beginning may have gone to others.
       for (let room = partitions.waitForRoom(); room !== undefined; room = partitions.waitForRoom()) await room;
-      // Wrapped, so that `done` does not wait for the acknowledgement.
-      return { result: write(found) };
+      write(found);
     });
     this.#waiting ??= new Map();
     this.#waiting.set(partition, written);
-    return written.then(({ result }) => result);
+    return written;
+  }
+
+  async #checkAfter(earlier: Promise<unknown>, partition: Partition, batch: Buffer): Promise<Verdict> {
+    await earlier;
+    return await this.#check(partition, batch);
   }
 
   #check(partition: Partition, batch: Buffer): Verdict | Promise<Verdict> {
     const check = this.#checkRecords(partition, batch);
     if (!(check instanceof Promise)) return this.#checkSchemas(partition, batch, check && this.#limited(batch, check));
-    return check.then((found) => this.#checkSchemas(partition, batch, this.#limited(batch, found)));
+    return this.#checkSchemasAfter(check, partition, batch);
+  }
+
+  async #checkSchemasAfter(check: Promise<BatchCheck>, partition: Partition, batch: Buffer): Promise<Verdict> {
+    return await this.#checkSchemas(partition, batch, this.#limited(batch, await check));
   }
 
   /** Drops recompressed bytes beyond the limit. The partition makes them again when it appends the batch. */
@@ -76,7 +87,10 @@ export class BatchChecks {
     // A follower refuses the batch anyway. Without a listener it has dead letters, which a refusal would lose.
     const isExempt = schemaRules === undefined || this.#context.listener === '' || !partition.leadership.isLeader;
     if (isExempt || (check !== undefined && 'fault' in check)) return check && { check };
-    const verdict = this.#services.schemas.check(partition, schemaRules, batch);
-    return verdict instanceof Promise ? verdict.then((found) => ({ ...found, check })) : { ...verdict, check };
+    return withCheck(this.#services.schemas.check(partition, schemaRules, batch), check);
   }
+}
+
+function withCheck(verdict: Verdict | Promise<Verdict>, check: BatchCheck | undefined): Verdict | Promise<Verdict> {
+  return verdict instanceof Promise ? verdict.then((found) => ({ ...found, check })) : { ...verdict, check };
 }

@@ -1,8 +1,14 @@
 import { AclOperation, AclResource, type RequestContext } from '../../api/index.ts';
-import type { TransferableBuffer } from '../../base/index.ts';
+import type { SharedBuffer } from '../../base/index.ts';
 import { isCoordinatorBusy } from '../../coordinator/index.ts';
 import { batchHeader, ErrorCode, type ProduceRequest } from '../../protocol/index.ts';
-import type { AppendOptions, AppendResult, Partition, TransactionGuard } from '../../replication/index.ts';
+import type {
+  AppendOptions,
+  AppendResult,
+  Partition,
+  PendingAppend,
+  TransactionGuard,
+} from '../../replication/index.ts';
 import type { BrokerServices } from '../types.ts';
 
 /** From this version on, writing to a partition adds it to the transaction: transaction.version 2 (KIP-890). */
@@ -31,35 +37,37 @@ export class ProduceTransaction {
     return this.#context.authorize(AclOperation.Write, AclResource.TransactionalId, this.#transactionalId);
   }
 
-  /** See Partition.append. Asks the coordinator first if the transaction is not open in the partition. */
-  append(
+  /**
+   * See Partition.submit. Asks the coordinator first if the transaction is not open in the partition, and then returns
+   * a promise that resolves when the batch is submitted or refused.
+   */
+  submit(
     partition: Partition,
     records: Buffer,
     options: AppendOptions,
-    memory?: TransferableBuffer,
-  ): Promise<AppendResult> {
-    if (!isInTransaction(records)) return partition.append(records, options, memory);
+    pending: PendingAppend,
+    memory: SharedBuffer | undefined,
+  ): Promise<void> | undefined {
+    if (!isInTransaction(records)) return void partition.submit(records, options, pending, memory);
     const guard = partition.guardTransaction({
       producerId: batchHeader.exactProducerId(records, 0),
       producerEpoch: batchHeader.producerEpoch(records, 0),
       baseSequence: batchHeader.baseSequence(records, 0),
       transactionVersion: options.apiVersion >= FIRST_VERSION_ADDING ? 2 : 1,
     });
-    const guarded = { ...options, guard };
-    const append = (): Promise<AppendResult> => {
-      const appended = partition.append(records, guarded, memory);
+    const moment = guard.needsVerification ? undefined : options.moment;
+    const submit = (): void => {
+      partition.submit(records, { ...options, guard, moment }, pending, memory);
       guard.release();
-      return appended.then((result) => this.#forClient(result));
     };
-    if (!guard.needsVerification) return append();
+    if (!guard.needsVerification) return void submit();
     const verified = this.#verify(partition, guard).then((errorCode) => {
-      // Wrapped, so that `appending` does not wait for the acknowledgement.
-      if (errorCode === ErrorCode.NONE) return { appended: append() };
+      if (errorCode === ErrorCode.NONE) return submit();
       guard.release(isCoordinatorBusy(errorCode));
-      return { appended: Promise.resolve(this.#forClient(refused(errorCode))) };
+      pending.settle(refused(errorCode));
     });
-    this.appending = this.appending === undefined ? verified : Promise.all([this.appending, verified]);
-    return verified.then(({ appended }) => appended);
+    this.appending = Promise.allSettled([this.appending, verified]);
+    return verified;
   }
 
   #verify({ topic, partition }: Partition, { producer }: TransactionGuard): Promise<number> {
@@ -79,11 +87,9 @@ export class ProduceTransaction {
    * Producers do not expect the errors of a coordinator. Like Kafka, returns one after which they send the batch again
    * without asking for metadata.
    */
-  #forClient(result: AppendResult): AppendResult {
-    const { errorCode } = result;
+  errorForClient(errorCode: number): number {
     const isKnown = errorCode === ErrorCode.CONCURRENT_TRANSACTIONS && this.#context.apiVersion >= FIRST_VERSION_ADDING;
-    if (isKnown || !isCoordinatorBusy(errorCode)) return result;
-    return { ...result, errorCode: ErrorCode.NOT_ENOUGH_REPLICAS };
+    return isKnown || !isCoordinatorBusy(errorCode) ? errorCode : ErrorCode.NOT_ENOUGH_REPLICAS;
   }
 }
 

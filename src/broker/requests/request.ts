@@ -1,11 +1,11 @@
 import type { AclOperation, AclResource, Login, Principal, RequestContext } from '../../api/index.ts';
-import { assert, type BufferPool, type TransferableBuffer } from '../../base/index.ts';
+import type { SharedBuffer } from '../../base/index.ts';
 import type { Reader } from '../../protocol/index.ts';
 import type { Client } from './client.ts';
 import type { Route } from './routes.ts';
 
 /** One request of a connection, from its frame to its response. Serves as the handler's context. */
-export class Request implements RequestContext, TransferableBuffer {
+export class Request implements RequestContext {
   readonly client: Client;
   readonly route: Route;
   readonly apiVersion: number;
@@ -28,9 +28,8 @@ export class Request implements RequestContext, TransferableBuffer {
   letsNextBegin = false;
   /** Called by {@link letNextBegin}. */
   onLetNextBegin: (() => void) | undefined;
-  /** The buffer that holds the frame, and the pool to which it returns; see {@link lend}. */
-  #frame: Buffer | undefined;
-  #frames: BufferPool | undefined;
+  /** See RequestContext. The request holds it until {@link returnFrame}. */
+  memory: SharedBuffer | undefined;
   #release: (() => void) | undefined;
 
   constructor(
@@ -98,30 +97,10 @@ export class Request implements RequestContext, TransferableBuffer {
     return this.client.authorizedOperations(resource, name);
   }
 
-  /** Lets the request use the pooled buffer of its frame until {@link returnFrame}, or longer if a handler takes it. */
-  lend(frame: Buffer, frames: BufferPool): void {
-    this.#frame = frame;
-    this.#frames = frames;
-  }
-
-  get buffer(): TransferableBuffer | undefined {
-    return this.#frame === undefined ? undefined : this;
-  }
-
-  /** See TransferableBuffer. */
-  take(): () => void {
-    const frame = this.#frame;
-    const frames = this.#frames!;
-    assert(frame !== undefined, 'the buffer of a request is taken over once');
-    this.#frame = undefined;
-    return () => frames.release(frame);
-  }
-
   /** Call this after the request was handled. */
   returnFrame(): void {
-    if (this.#frame === undefined) return;
-    this.#frames!.release(this.#frame);
-    this.#frame = undefined;
+    this.memory?.release();
+    this.memory = undefined;
   }
 
   letNextBegin(): void {

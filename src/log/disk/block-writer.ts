@@ -46,7 +46,8 @@ export class BlockWriter {
     assert(position % this.#blockBytes === held, 'a write continues the block that the last one began');
     let filePosition = position - held;
     let filled = held;
-    for (const part of parts) {
+    for (let at = 0; at < parts.length; at++) {
+      const part = parts[at]!;
       if (filled + part.length < staging.length) {
         staging.set(part, filled);
         filled += part.length;

@@ -1,5 +1,5 @@
 import * as fs from 'node:fs';
-import { join, resolve } from 'node:path';
+import { join, resolve, sep } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { cannotSyncFolders, PRIVATE_FOLDER, syncHandle, volumeSize } from '../../base/index.ts';
@@ -59,7 +59,7 @@ class NodeDisk implements Disk {
 
   /** The path for system calls. It leads to the locked folder even if another one has taken its name. */
   #at(path: string): string {
-    return join(this.#locked?.base ?? this.#root, path);
+    return within(this.#locked?.base ?? this.#root, path);
   }
 
   allocate(sizeBytes: number): Buffer {
@@ -69,7 +69,7 @@ class NodeDisk implements Disk {
   async open(path: string, options: OpenOptions): Promise<DiskFile> {
     const { O_CREAT, O_DIRECT, O_DSYNC, O_RDONLY, O_RDWR } = fs.constants;
     const full = this.#at(path);
-    const name = join(this.#root, path);
+    const name = within(this.#root, path);
     let flags = options.write === true || options.create === true ? O_RDWR : O_RDONLY;
     if (options.create === true) flags |= O_CREAT;
     // On macOS, O_DSYNC leaves the data in the cache of the drive. Node's fdatasync empties that, with F_FULLFSYNC.
@@ -260,4 +260,9 @@ export async function nodeDisk(folder: string, warn: (message: string) => void =
   const warning = await addressSpaceWarning();
   if (warning !== undefined) warn(warning);
   return new NodeDisk(root, warn);
+}
+
+/** As `join`, which takes as long as opening the file, for a path of the log: that needs no normalization. */
+function within(folder: string, path: string): string {
+  return sep === '/' && path !== '' && !folder.endsWith('/') ? `${folder}/${path}` : join(folder, path);
 }

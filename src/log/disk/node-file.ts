@@ -46,9 +46,9 @@ export class NodeFile implements DiskFile {
     this.#isDirect = isDirect;
   }
 
-  async write(buffer: Buffer, offset: number, length: number, position: number): Promise<void> {
-    await this.#write(buffer, offset, length, position);
-    if (this.#syncsWrites) await this.sync();
+  write(buffer: Buffer, offset: number, length: number, position: number): Promise<void> {
+    const written = this.#write(buffer, offset, length, position);
+    return this.#syncsWrites ? written.then(() => this.sync()) : written;
   }
 
   #write(buffer: Buffer, offset: number, length: number, position: number): Promise<void> {

@@ -1,4 +1,4 @@
-import { assert, type Clock, type LogEvent, type Logger, SmallCopies } from '../../base/index.ts';
+import { assert, type Clock, type Limits, type LogEvent, type Logger, type SharedBuffer } from '../../base/index.ts';
 import type { WriteCaching } from '../../config/index.ts';
 import { batchHeader } from '../../protocol/index.ts';
 import {
@@ -11,13 +11,13 @@ import {
   type Term,
 } from '../../raft/index.ts';
 import type { DamageReports } from '../damage-reports.ts';
-import type { AppendOptions, LogProgress } from '../raft-log-storage.ts';
+import type { LogProgress } from '../raft-log-storage.ts';
 import type { DerivedState } from '../state/derived-state.ts';
 import type { LogFacts, LogImage } from '../state/log-image.ts';
-import { type EntryMemory, OwnedLease, type StoredBytes } from '../tail/entry-memory.ts';
+import type { EntryMemory } from '../tail/entry-memory.ts';
 import type { FlushedEnd, MemoryTail } from '../tail/memory-tail.ts';
 import { TailEntry } from '../tail/tail-entry.ts';
-import { LogError, type LogId, type Offset } from '../types.ts';
+import { LogError, type LogId, type Offset, type TimestampMs } from '../types.ts';
 import type { WalItem, WalOwner } from '../wal/wal.ts';
 import { LogQueue, type WriteCache } from '../wal/write-cache.ts';
 import { CarriedEntries, CarriedItem } from './carried-entries.ts';
@@ -30,6 +30,7 @@ export interface EntryLogContext {
   readonly logger: Logger;
   readonly damage: DamageReports;
   readonly entryMemory: EntryMemory;
+  readonly limits: Limits;
   /** Runs a callback later, in order, never from within the call. */
   readonly defer: (callback: () => void) => void;
   /** Returns the error with which appends would be refused at present, if any. */
@@ -41,11 +42,9 @@ export interface EntryLogContext {
 export interface EntryLogEvents {
   /** Unflushed entries were removed from the log. They are listed oldest first. */
   onTruncated(entries: readonly TailEntry[]): void;
-  /** There may be entries to flush. Called for every commit, so it must be cheap. */
+  /** More entries are both committed and durable. Called for every commit, so it must be cheap. */
   onFlushable(): void;
 }
-
-const COPYING: AppendOptions = {};
 
 /** Entries up to an index, and the state as of that index, that a checkpoint stores. */
 type EntryFacts = Pick<
@@ -85,6 +84,10 @@ export class EntryLog implements WalOwner {
   isBeingReplaced = false;
   /** Wall time at which the last batch was appended; undefined if there was none since the log was opened. */
   lastBatchMs: number | undefined;
+  /** See WalOwner. */
+  lastRow = 0;
+  /** Size of the entries above the commit index. */
+  uncommittedBytes = 0;
 
   readonly #context: EntryLogContext;
   readonly #events: EntryLogEvents;
@@ -105,7 +108,8 @@ export class EntryLog implements WalOwner {
   #durableAppend = 0;
   readonly #missing: MissingFrames;
   readonly #carried = new CarriedEntries();
-  readonly #smallEntries = new SmallCopies();
+  /** The last entry that was committed and durable when `onFlushable` was called. */
+  #flushableIndex: Index = -1;
   #writtenHardState: HardState | undefined;
   #writtenEntry: TailEntry | undefined;
   /** Whether the current commit made an append durable. */
@@ -158,6 +162,9 @@ export class EntryLog implements WalOwner {
   get durableIndex(): Index {
     return this.#durableIndex;
   }
+  get lastAppend(): number {
+    return this.#appendCount;
+  }
   get durableAppend(): number {
     return this.#durableAppend;
   }
@@ -176,6 +183,9 @@ export class EntryLog implements WalOwner {
   /** Offset after the last record in segments. */
   get flushedOffset(): Offset {
     return this.tail.flushed.nextOffset;
+  }
+  get isFollower(): boolean {
+    return this.tail.isOfFollower;
   }
   get unflushedBytes(): number {
     return this.tail.unflushedBytes;
@@ -204,7 +214,7 @@ export class EntryLog implements WalOwner {
   // --- appends ---
 
   /** See RaftLogStorage. With `limits`, the write waits for one of them. */
-  append(entries: readonly Entry[], hardState?: HardState, options = COPYING, limits?: WriteCaching): number {
+  append(entries: readonly Entry[], hardState?: HardState, memory?: SharedBuffer, limits?: WriteCaching): number {
     assert(!this.removed, 'nothing is appended to a deleted log');
     assert(!this.isBeingReplaced, 'appends wait while a snapshot replaces the log');
     if (entries.length === 0 && hardState === undefined) return this.#appendCount;
@@ -217,52 +227,77 @@ export class EntryLog implements WalOwner {
     this.#missing.push();
     // The write of a replacement cannot wait: a crash would bring back the truncated entries.
     const delay = (entries[0]?.index ?? 0) > this.lastIndex ? limits : undefined;
-    if (hardState !== undefined) {
-      this.#hardState = hardState;
-      const item = new HardStateItem(this, this.number, hardState);
-      if (entries.length === 0) item.append = number;
-      this.queue.push(item, delay);
-    }
-    if (entries.length > 0) this.#appendEntries(entries, number, options, delay);
+    if (hardState !== undefined) this.#pushHardState(hardState, entries.length === 0 ? number : 0, delay);
+    if (entries.length > 0) this.#appendEntries(entries, number, memory, delay);
     return number;
   }
 
-  #appendEntries(entries: readonly Entry[], number: number, options: AppendOptions, delay?: WriteCaching): void {
-    const { owned, onReleased } = options;
+  /** See RaftLogStorage. With `limits`, the write waits for one of them. */
+  propose(batch: Buffer, memory: SharedBuffer | undefined, nowMs: TimestampMs, limits?: WriteCaching): Entry {
+    assert(!this.removed && !this.isBeingReplaced && this.failure === undefined, 'only a working log gets proposals');
+    this.#missing.push();
+    // After a restart, the node then knows at once which records it can serve.
+    if (this.#commitIndex - this.#hardState.commit >= this.#context.limits.commitHintEntries)
+      this.#pushHardState({ ...this.#hardState, commit: this.#commitIndex }, 0, limits);
+    const term = batchHeader.partitionLeaderEpoch(batch, 0);
+    const entry = this.#add(this.tail.lastIndex + 1, term, EntryKind.Data, batch, memory, nowMs);
+    this.lastBatchMs = nowMs;
+    this.#pushEntry(entry, ++this.#appendCount, limits);
+    return entry;
+  }
+
+  #appendEntries(entries: readonly Entry[], number: number, memory?: SharedBuffer, delay?: WriteCaching): void {
     const first = entries[0]!.index;
     const { lastIndex } = this;
     assert(first > this.#commitIndex, 'committed entries are never truncated');
     assert(first <= lastIndex + 1, 'entries are contiguous');
     if (first <= lastIndex) this.truncateFrom(first);
-    if (entries.some(({ kind }) => kind === EntryKind.Data)) this.lastBatchMs = this.#context.clock.wallMs();
-    const lease = onReleased === undefined ? undefined : new OwnedLease(entries.length, onReleased);
+    const nowMs = this.#context.clock.wallMs();
     for (let at = 0; at < entries.length; at++) {
-      const entry = entries[at]!;
-      const stored = owned === true ? { bytes: entry.data, lease } : this.#copy(entry.data);
-      const added = this.#add(entry, stored);
-      if (at === entries.length - 1) added.append = number;
-      added.isCached = delay !== undefined;
-      this.queue.push(added, delay, added.nextOffset - added.baseOffset);
+      const { index, term, kind, data } = entries[at]!;
+      if (kind === EntryKind.Data) this.lastBatchMs = nowMs;
+      this.#pushEntry(this.#add(index, term, kind, data, memory, nowMs), at === entries.length - 1 ? number : 0, delay);
     }
   }
 
-  #add(entry: Entry, stored: StoredBytes): TailEntry {
-    const { endOffset } = this.tail;
-    if (entry.kind === EntryKind.Data) assertBatch(entry, endOffset);
-    const added = new TailEntry(this, this.number, entry, endOffset, stored);
-    this.state.append(added, endOffset);
-    this.tail.push(added);
-    return added;
+  /** `append`: the number of the append that ends with this frame, or 0. */
+  #pushHardState(hardState: HardState, append: number, delay: WriteCaching | undefined): void {
+    this.#hardState = hardState;
+    const item = new HardStateItem(this, this.number, hardState);
+    item.append = append;
+    this.queue.push(item, delay);
   }
 
-  #copy(data: Buffer): StoredBytes {
-    return this.#context.entryMemory.store(data, this.#smallEntries);
+  #pushEntry(entry: TailEntry, append: number, delay: WriteCaching | undefined): void {
+    entry.append = append;
+    entry.isCached = delay !== undefined;
+    this.queue.push(entry, delay, entry.nextOffset - entry.baseOffset);
+  }
+
+  #add(
+    index: Index,
+    term: Term,
+    kind: EntryKind,
+    data: Buffer,
+    memory: SharedBuffer | undefined,
+    nowMs: TimestampMs,
+  ): TailEntry {
+    const { endOffset } = this.tail;
+    if (kind === EntryKind.Data) assertBatch(data, term, endOffset);
+    const entry = new TailEntry(this, index, term, kind, data, endOffset);
+    this.#context.entryMemory.keep(entry, data, memory);
+    this.state.append(entry, endOffset, nowMs);
+    this.tail.push(entry);
+    this.uncommittedBytes += entry.sizeBytes;
+    return entry;
   }
 
   /** Removes the entries from `index` on, none of which is committed. */
   truncateFrom(index: Index): void {
     assert(index > this.#commitIndex, 'committed entries are never truncated');
-    this.#events.onTruncated(this.tail.truncateFrom(index));
+    const truncated = this.tail.truncateFrom(index);
+    for (const { sizeBytes } of truncated) this.uncommittedBytes -= sizeBytes;
+    this.#events.onTruncated(truncated);
     if (this.#exposed?.dropped === true) this.#exposed = index - 1 > this.#commitIndex ? this.tail.last : undefined;
     this.state.truncateFrom(index);
     this.#replacedFrom = this.isReplacing ? Math.min(this.#replacedFrom, index) : index;
@@ -274,10 +309,18 @@ export class EntryLog implements WalOwner {
     if (index <= this.#commitIndex) return;
     assert(!this.isBeingReplaced, 'commits wait while a snapshot replaces the log');
     assert(index <= this.lastIndex, 'only entries in the log are committed');
+    for (let at = this.#commitIndex + 1; at <= index; at++) this.uncommittedBytes -= this.tail.at(at)!.sizeBytes;
     this.#commitIndex = index;
     this.#committedOffset = this.tail.at(index)!.nextOffset;
     if (this.#exposed !== undefined && this.#exposed.index <= index) this.#exposed = undefined;
     this.state.commitTo(index);
+    this.#noteFlushable();
+  }
+
+  #noteFlushable(): void {
+    const index = Math.min(this.#commitIndex, this.#durableIndex);
+    if (index === this.#flushableIndex) return;
+    this.#flushableIndex = index;
     this.#events.onFlushable();
   }
 
@@ -335,6 +378,7 @@ export class EntryLog implements WalOwner {
 
   onItemDurable(item: WalItem): void {
     if (item instanceof TailEntry) {
+      item.forgetView();
       this.#writtenEntry = item.dropped ? this.#writtenEntry : item;
       this.#noteAppend(item.append);
     } else if (item instanceof HardStateItem) {
@@ -363,7 +407,7 @@ export class EntryLog implements WalOwner {
     const term = entry?.term ?? this.state.terms.termAt(index);
     this.#listener?.onWritten(index, term);
     this.#listener?.onDurable(index, term);
-    this.#events.onFlushable();
+    this.#noteFlushable();
   }
 
   onItemsFailed(items: readonly WalItem[], error: LogError): void {
@@ -463,6 +507,7 @@ export class EntryLog implements WalOwner {
     this.removed = true;
     this.queue.take();
     this.#exposed = undefined;
+    this.uncommittedBytes = 0;
     this.state.producers.clear();
     this.#events.onTruncated(this.tail.clear(this.tail.flushed));
   }
@@ -477,6 +522,7 @@ export class EntryLog implements WalOwner {
     this.#commitIndex = image.flushedIndex;
     this.#committedOffset = image.flushedOffset;
     this.#exposed = undefined;
+    this.uncommittedBytes = 0;
     this.#replacedFrom = 0;
     this.#wasReplacing = false;
     this.#missing.forget();
@@ -513,8 +559,7 @@ export class EntryLog implements WalOwner {
 
   /** See ReplayedLog. */
   restore({ index, term, kind, data }: Entry, generation: number, segmentBase: Offset): void {
-    const stored = this.#copy(data);
-    const added = this.#add({ index, term, kind, data: stored.bytes }, stored);
+    const added = this.#add(index, term, kind, data, undefined, this.#context.clock.wallMs());
     added.generation = generation;
     added.segmentBase = segmentBase;
     this.#durableIndex = index;
@@ -550,7 +595,7 @@ export function flushedEnd({ flushedIndex, flushedTerm, flushedOffset }: LogImag
   return { index: flushedIndex, term: flushedTerm, nextOffset: flushedOffset };
 }
 
-function assertBatch({ data, term }: Entry, endOffset: Offset): void {
+function assertBatch(data: Buffer, term: Term, endOffset: Offset): void {
   assert(data.length >= batchHeader.HEADER_BYTES, 'the data of an entry is a record batch');
   assert(batchHeader.magic(data, 0) === batchHeader.MAGIC, 'a batch has the format that is stored');
   assert(batchHeader.sizeBytes(data, 0) === data.length, 'an entry is one whole batch');

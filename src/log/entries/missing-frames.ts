@@ -66,9 +66,7 @@ export class MissingFrames {
   /** Queues all missing frames; called before each append. */
   push(): void {
     this.pushCreation();
-    const entries = this.#entries;
-    this.#entries = NO_ITEMS;
-    for (const entry of entries) this.#queue.push(entry);
+    if (this.#entries !== NO_ITEMS) this.#pushEntries();
     // Last, because a membership implies that its entry is committed. Before these entries, it would seem to refer to
     // those that they replace.
     if (this.#needsMembership) this.#pushMembership();
@@ -76,12 +74,21 @@ export class MissingFrames {
 
   /** Queues the creation if it is missing: replay ignores all frames of a log before it. */
   pushCreation(): void {
-    if (!this.#needsCreation) return;
+    if (this.#needsCreation) this.#pushCreation();
+  }
+
+  #pushCreation(): void {
     this.#needsCreation = false;
     const { id, number, replicaId } = this.#log;
     const created = replicaId === 0 ? id : { ...id, replicaId };
     const onFailed = (): void => this.addCreation();
     this.#queue.push(NoteItem.create(this.#log, number, created, { onDurable: () => undefined, onFailed }));
+  }
+
+  #pushEntries(): void {
+    const entries = this.#entries;
+    this.#entries = NO_ITEMS;
+    for (const entry of entries) this.#queue.push(entry);
   }
 
   #pushMembership(): void {

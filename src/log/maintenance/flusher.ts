@@ -4,7 +4,7 @@ import { type DiskError, isNoRoom } from '../disk/disk.ts';
 import type { DiskSpace } from '../disk-space.ts';
 import type { EntryLog } from '../entries/entry-log.ts';
 import { toLogError, unlessFull } from '../errors.ts';
-import type { FlushExtent } from '../segment/segment-writer.ts';
+import { DIRECT_SPARES, type FlushExtent, FOLLOWER_SHARE } from '../segment/segment-writer.ts';
 import type { TailBudget } from '../tail/tail-budget.ts';
 import { LogError } from '../types.ts';
 import { Checkpointer, type CheckpointerOptions } from './checkpointer.ts';
@@ -20,6 +20,8 @@ const FLUSHES_AT_ONCE = 32;
 const AGED_AT_ONCE_MAX = 256;
 /** Share of the memory for tails from which flushes no longer yield. They begin at a half, and leaders wait at three quarters. */
 const URGENT_SHARE = 5 / 8;
+/** Flushes for memory end at this share. The later a log is flushed, the more batches share the cost of its write. */
+const RELIEVED_SHARE = 3 / 8;
 const DISK_FULL_RETRY_MS = 1000;
 /**
  * Batches that were written directly are flushed at this share of `flushLogBytes`. That takes no write, and each direct
@@ -170,15 +172,18 @@ export class Flusher {
   }
 
   /** Whether a flush would only record direct writes. One that writes too would keep the next commit from doing so. */
-  #isMostlyWritten({ entryLog, segments: { open } }: MaintainedLog): boolean {
+  #isMostlyWritten({ entryLog, segments }: MaintainedLog): boolean {
     const bytes = this.#options.flushLogBytes * WRITTEN_SHARE;
+    if (entryLog.unflushedBytes < bytes) return false;
+    const { open } = segments;
     const writtenBytes = open === undefined ? 0 : open.directTo - open.sizeBytes;
     return writtenBytes >= bytes && entryLog.unflushedBytes - writtenBytes < bytes;
   }
 
   /** Whether a flush would record direct writes of cached entries, or create the segment that these need. */
-  #servesCachedWrites({ entryLog, segments: { open, settings } }: MaintainedLog): boolean {
-    if (settings.writeCaching === undefined || !entryLog.hasFlushable) return false;
+  #servesCachedWrites({ entryLog, segments }: MaintainedLog): boolean {
+    if (segments.settings.writeCaching === undefined || !entryLog.hasFlushable) return false;
+    const { open } = segments;
     if (open?.isNameDurable === true) return open.directTo > open.sizeBytes;
     return entryLog.unflushedBytes >= this.#options.flushLogBytes * WRITTEN_SHARE;
   }
@@ -279,24 +284,27 @@ export class Flusher {
       this.#held.set(entryLog, log);
       return;
     }
+    if (entryLog.failure?.reason === 'damaged') return;
     // Errors are noted before a job that waits for this flush goes on.
-    const flushing = this.#flush(log, extent).catch((error: unknown) => this.#onError(error));
+    const flushing = this.#options.writer.flush(log, extent).catch((error: unknown) => {
+      if (!isOffline(log, error)) this.#onError(error);
+    });
     this.#flushing.set(entryLog, flushing);
-    await flushing.finally(() => this.#flushing.delete(entryLog));
+    await flushing;
+    this.#flushing.delete(entryLog);
   }
 
   /** The unflushed entries of a damaged log stay in the write-ahead log. Errors: DiskError. */
-  async #flush(log: MaintainedLog, extent?: FlushExtent): Promise<void> {
+  async #flush(log: MaintainedLog): Promise<void> {
     if (log.entryLog.failure?.reason === 'damaged') return;
     try {
-      await this.#options.writer.flush(log, extent);
+      await this.#options.writer.flush(log);
     } catch (error) {
-      // The log is offline now. Stopping the node would not help: each start repeats the flush.
-      if (!(error instanceof LogError && error.reason === 'damaged' && log.entryLog.failure !== undefined)) throw error;
+      if (!isOffline(log, error)) throw error;
     }
   }
 
-  /** Flushes the logs with the most unflushed bytes, until a quarter of the limit is left. */
+  /** Flushes the logs with the most unflushed bytes, until `RELIEVED_SHARE` of the limit is left. */
   async #freeMemory(): Promise<void> {
     this.#isMemoryShort = false;
     this.#isTurnOfAged = true;
@@ -304,14 +312,21 @@ export class Flusher {
     const flushable = this.#flushableLogs();
     const { largest, chosen } = largestLogs(flushable, budget.bytesMax);
     const isLarge = ({ entryLog }: MaintainedLog): boolean => entryLog.unflushedBytes * 2 >= flushLogBytes;
-    const isShort = (): boolean => budget.unflushedBytes * 4 >= budget.bytesMax;
+    const isShort = (): boolean => budget.unflushedBytes >= budget.bytesMax * RELIEVED_SHARE;
     let at = 0;
     while (at < chosen.length && isShort() && isLarge(chosen[at]!))
       await this.#flushUnlessHeld(chosen[at++]!, 'whole-blocks');
-    const flushSmall = async (): Promise<void> => {
-      while (at < chosen.length && isShort()) await this.#flushUnlessHeld(chosen[at++]!);
+    const flushAll = (logs: readonly MaintainedLog[], extent: FlushExtent, atOnce: number): Promise<void> => {
+      let next = 0;
+      const flushSome = async (): Promise<void> => {
+        while (next < logs.length && isShort()) await this.#flushUnlessHeld(logs[next++]!, extent);
+      };
+      return allEnded(Array.from({ length: Math.min(atOnce, logs.length) }, flushSome));
     };
-    await allEnded(Array.from({ length: Math.min(FLUSHES_AT_ONCE, chosen.length - at) }, flushSmall));
+    const { direct = [], cached = [] } = Object.groupBy(chosen.slice(at), ({ entryLog }) =>
+      entryLog.isFollower && entryLog.unflushedBytes * 2 >= flushLogBytes * FOLLOWER_SHARE ? 'direct' : 'cached',
+    );
+    await allEnded([flushAll(direct, 'whole-blocks', DIRECT_SPARES), flushAll(cached, 'all', FLUSHES_AT_ONCE)]);
     if (!isShort()) return;
     // Perhaps only the ends of large batches are left, which fill no block. Nothing follows them while producers wait,
     // so flush them now.
@@ -448,4 +463,9 @@ export class Flusher {
     this.#isMemoryShort ||= this.#options.budget.isFull;
     this.#flushes.wake();
   }
+}
+
+/** Whether a flush has taken its log offline. Stopping the node would not help: each start repeats the flush. */
+function isOffline({ entryLog }: MaintainedLog, error: unknown): boolean {
+  return error instanceof LogError && error.reason === 'damaged' && entryLog.failure !== undefined;
 }

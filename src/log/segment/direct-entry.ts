@@ -22,7 +22,7 @@ export function directEntryFrame(entry: TailEntry, writtenTo: number): Frame {
   payload.writeDoubleLE(segmentBase, 0);
   payload.writeDoubleLE(position, 8);
   payload.writeUInt32LE(entry.sizeBytes, 16);
-  payload.writeUInt32LE(entry.payloadCrc, 20);
+  payload.writeInt32LE(entry.payloadCrc, 20);
   rest.copy(payload, HEAD_BYTES);
   return {
     type: FrameType.DirectEntry,

@@ -222,7 +222,7 @@ function copyRange({ batches }: Run, from: number, to: number, target: Buffer, a
     if (position >= to) return;
     if (position + entry.sizeBytes <= from) continue;
     const begin = Math.max(from, position);
-    entry.data.copy(target, at + begin - from, begin - position, Math.min(entry.sizeBytes, to - position));
+    entry.copyTo(target, at + begin - from, begin - position, Math.min(entry.sizeBytes, to - position));
   }
 }
 

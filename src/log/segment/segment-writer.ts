@@ -4,6 +4,7 @@ import { type Disk, DiskError, type DiskFile } from '../disk/disk.ts';
 import type { LogMetrics } from '../metrics.ts';
 import type { TailEntry } from '../tail/tail-entry.ts';
 import { LogError, type Offset, type TimestampMs } from '../types.ts';
+import { EntryBytes, segmentBytes } from './entry-bytes.ts';
 import { RollPolicy } from './roll-policy.ts';
 import { baseOffsetFor, Segment } from './segment.ts';
 import type { SegmentSet } from './segment-set.ts';
@@ -17,13 +18,18 @@ const STAGING_BYTES = 4 << 20;
  */
 const STAGING_STEP_BYTES = 512 << 10;
 
-/** A write through the page cache of up to this size has a buffer of its own, so that it need not wait for others. */
-const SMALL_BYTES = 64 << 10;
 /** Size of the reusable buffers, one per concurrent flush, for page-cache writes of up to four times this size. */
 const SPARE_BYTES = 256 << 10;
 const SPARES_MAX = 32;
+/** Size and number of the aligned buffers for smaller direct writes. On a slow disk, one at a time would not keep up. */
+const DIRECT_SPARE_BYTES = 512 << 10;
+export const DIRECT_SPARES = 4;
+/** A follower's writes go past the page cache from this share of `wholeBlocksBytesMin` on: hardly anybody reads them. */
+export const FOLLOWER_SHARE = 1 / 8;
 /** The scheduler counts at least this for a write, for its system calls. */
 const WRITE_COST_BYTES_MIN = 16 << 10;
+const DIRECT = { direct: true };
+const CACHED = { direct: false };
 
 /** How much of a log to flush: everything, or only whole blocks. */
 export type FlushExtent = 'all' | 'whole-blocks';
@@ -31,8 +37,10 @@ export type FlushExtent = 'all' | 'whole-blocks';
 /** The part of an `EntryLog` that flushes need. */
 interface FlushableEntries {
   readonly lastIndex: Index;
+  readonly flushedIndex: Index;
   readonly flushedOffset: Offset;
   readonly isReplacing: boolean;
+  readonly isFollower: boolean;
   readonly removed: boolean;
   /** All unflushed entries, oldest first. */
   unflushed(): Iterable<TailEntry>;
@@ -73,6 +81,7 @@ export class SegmentWriter {
   #staging: Buffer | undefined;
   #stagingBytes = 0;
   readonly #spares: Buffer[] = [];
+  #directSpares: Buffer[] | undefined;
   /** Resolves when `#staging` is free. */
   #stagingFree: Promise<unknown> = Promise.resolve();
   /** Segments to which the write-ahead log refers, and which no checkpoint covers yet. */
@@ -97,29 +106,29 @@ export class SegmentWriter {
    * Flushes what can be flushed of `log`. With 'whole-blocks', writes that bypass the page cache leave small amounts
    * and incomplete blocks for later. Errors: DiskError; what was written before it stays flushed.
    */
-  async flush(log: FlushableLog, extent: FlushExtent = 'all'): Promise<void> {
-    await this.#alone(log, async () => {
-      // On a slow disk, a busy log would otherwise keep all others from being flushed.
-      const { lastIndex } = log.entryLog;
-      for (;;) {
-        const entries = log.entryLog.flushable(STAGING_BYTES);
-        if (entries.length === 0 || entries[0]!.index > lastIndex) return;
-        const segment = await this.#segmentFor(log, entries[0]!, extent);
-        // Cached entries of a busy log are written directly from now on.
-        const isAwaited =
-          extent === 'whole-blocks' && log.segments.settings.writeCaching !== undefined && this.#canGoDirect;
-        if (isAwaited && !segment.isNameDurable && !entries[0]!.dropped)
-          await this.#syncName(log.segments.folder, segment);
-        // The log was deleted, or replaced by a snapshot, meanwhile.
-        if (entries[0]!.dropped) continue;
-        const fitting = this.#fitting(log.segments, segment, entries);
-        // If the segment ends here, write its last bytes too.
-        // After a jump of the offsets, reads in the gap need the first batch in the segment.
-        const isUrgent = fitting.length < entries.length || segment.baseOffset > log.entryLog.flushedOffset;
-        const wrote = await this.#append(log, segment, fitting, isUrgent ? 'all' : extent);
-        if (!wrote) return;
-      }
-    });
+  flush(log: FlushableLog, extent: FlushExtent = 'all'): Promise<void> {
+    return this.#alone(log, () => this.#flush(log, extent));
+  }
+
+  async #flush(log: FlushableLog, extent: FlushExtent): Promise<void> {
+    const { entryLog, segments } = log;
+    // On a slow disk, a busy log would otherwise keep all others from being flushed.
+    const { lastIndex } = entryLog;
+    while (entryLog.flushedIndex < lastIndex) {
+      const entries = entryLog.flushable(STAGING_BYTES);
+      if (entries.length === 0) return;
+      const segment = this.#openSegmentFor(log, entries[0]!) ?? (await this.#newSegment(log, entries[0]!, extent));
+      // Cached entries of a busy log are written directly from now on.
+      const isAwaited = extent === 'whole-blocks' && segments.settings.writeCaching !== undefined && this.#canGoDirect;
+      if (isAwaited && !segment.isNameDurable && !entries[0]!.dropped) await this.#syncName(segments.folder, segment);
+      // The log was deleted, or replaced by a snapshot, meanwhile.
+      if (entries[0]!.dropped) continue;
+      const fitting = this.#fitting(segments, segment, entries);
+      // If the segment ends here, write its last bytes too.
+      // After a jump of the offsets, reads in the gap need the first batch in the segment.
+      const isUrgent = fitting.length < entries.length || segment.baseOffset > entryLog.flushedOffset;
+      if (!(await this.#append(log, segment, fitting, isUrgent ? 'all' : extent))) return;
+    }
   }
 
   /**
@@ -227,14 +236,18 @@ export class SegmentWriter {
     this.#forgetReferenced((path) => path.startsWith(`${folder}/`));
   }
 
-  async #segmentFor(log: FlushableLog, entry: TailEntry, extent: FlushExtent): Promise<Segment> {
+  /** Undefined if `entry` needs a new segment. */
+  #openSegmentFor({ segments, entryLog }: FlushableLog, entry: TailEntry): Segment | undefined {
+    const { open, settings } = segments;
+    if (open === undefined) return undefined;
+    const hasMoved = open.nextOffset < entryLog.flushedOffset;
+    return this.rollPolicy.mustRoll(settings, open, entry, open.sizeBytes, hasMoved) ? undefined : open;
+  }
+
+  async #newSegment(log: FlushableLog, entry: TailEntry, extent: FlushExtent): Promise<Segment> {
     const { segments } = log;
     const { open, folder } = segments;
-    if (open !== undefined) {
-      const hasMoved = open.nextOffset < log.entryLog.flushedOffset;
-      if (!this.rollPolicy.mustRoll(segments.settings, open, entry, open.sizeBytes, hasMoved)) return open;
-      await this.#seal(log, open);
-    }
+    if (open !== undefined) await this.#seal(log, open);
     const { clock, disk } = this.#options;
     // After a start, the file may already have entries to which the write-ahead log refers: they are written again,
     // over themselves.
@@ -291,13 +304,13 @@ export class SegmentWriter {
     entries: readonly TailEntry[],
     extent: FlushExtent,
   ): Promise<boolean> {
-    if (entries.some(({ segmentBase }) => segmentBase !== -1)) this.#referenced.add(segment);
-    const { wholeBlocksBytesMin, disk } = this.#options;
-    const { blockBytes } = disk;
+    if (entries.some(isInSegment)) this.#referenced.add(segment);
+    const { blockBytes } = this.#options.disk;
+    const wholeBlocksBytesMin = this.#options.wholeBlocksBytesMin * (log.entryLog.isFollower ? FOLLOWER_SHARE : 1);
     // Part of the first batch may be there already.
     const begin = Math.max(segment.directTo, segment.sizeBytes);
     const end = segment.sizeBytes + batchBytes(entries);
-    if (segment.sizeBytes + batchBytes(entries.slice(0, 1)) <= segment.directTo) {
+    if (segment.sizeBytes + segmentBytes(entries[0]!) <= segment.directTo) {
       this.#noteWritten(log, segment, entries, Math.min(end, segment.directTo));
       return true;
     }
@@ -342,67 +355,58 @@ export class SegmentWriter {
     to: number,
     direct: boolean,
   ): Promise<void> {
-    if (!direct && to - from <= SMALL_BYTES) {
-      await this.#writeThrough(Buffer.allocUnsafe(to - from), segment, entries, from, to, direct);
-    } else if (!direct && to - from <= 4 * SPARE_BYTES) {
-      const spare = this.#spares.pop() ?? Buffer.allocUnsafeSlow(SPARE_BYTES);
-      await this.#writeThrough(spare, segment, entries, from, to, direct);
-      if (this.#spares.length < SPARES_MAX) this.#spares.push(spare);
-    } else {
-      this.#staging ??= this.#options.disk.allocate(STAGING_BYTES);
-      this.#stagingBytes = Math.min(
-        STAGING_BYTES,
-        this.#stagingBytes + (to - from > this.#stagingBytes ? STAGING_STEP_BYTES : 0),
-      );
-      const staging = this.#staging.subarray(0, this.#stagingBytes);
-      const written = this.#stagingFree.then(() => this.#writeThrough(staging, segment, entries, from, to, direct));
-      this.#stagingFree = written.catch(() => undefined);
-      await written;
+    const bytes = new EntryBytes(entries, segment.sizeBytes, from, to);
+    const spare = this.#takeSpare(to - from, direct);
+    if (spare === undefined) await this.#writeStaged(segment, bytes, direct);
+    else {
+      try {
+        await this.#writeThrough(spare, segment, bytes, direct);
+      } finally {
+        if (direct) this.#directSpares!.push(spare);
+        else if (this.#spares.length < SPARES_MAX) this.#spares.push(spare);
+      }
     }
     // After the write: a checkpoint may have synced the file meanwhile.
     this.unsynced.add(segment.path);
     this.#options.metrics.segmentBytesWritten += to - from;
   }
 
-  /** Copies the entries to `staging`, and writes it to the file each time it holds a piece. */
-  async #writeThrough(
-    staging: Buffer,
-    segment: Segment,
-    entries: readonly TailEntry[],
-    from: number,
-    to: number,
-    direct: boolean,
-  ): Promise<void> {
-    await this.#options.files.use(segment.path, { direct }, async (file) => {
-      let position = from;
-      let filled = 0;
-      let entryAt = segment.sizeBytes;
-      let piece = this.#pieceOf(staging);
-      const flush = async (): Promise<void> => {
-        await this.#lane.take(Math.max(filled, WRITE_COST_BYTES_MIN));
-        await file.write(piece, 0, filled, position);
-        piece = this.#pieceOf(staging);
-        position += filled;
-        filled = 0;
-      };
-      for (const entry of entries) {
-        if (entry.kind !== EntryKind.Data) continue;
-        const entryEnd = Math.min(entryAt + entry.sizeBytes, to);
-        for (let at = Math.max(entryAt, from); at < entryEnd;) {
-          const count = entry.data.copy(piece, filled, at - entryAt, entryEnd - entryAt);
-          filled += count;
-          at += count;
-          if (filled === piece.length) await flush();
-        }
-        entryAt += entry.sizeBytes;
-      }
-      if (filled > 0) await flush();
-    });
+  /** A buffer for a write of up to four times its size; undefined if there is none. */
+  #takeSpare(sizeBytes: number, direct: boolean): Buffer | undefined {
+    if (sizeBytes > 4 * (direct ? DIRECT_SPARE_BYTES : SPARE_BYTES)) return undefined;
+    if (!direct) return this.#spares.pop() ?? Buffer.allocUnsafeSlow(SPARE_BYTES);
+    this.#directSpares ??= Array.from({ length: DIRECT_SPARES }, () => this.#options.disk.allocate(DIRECT_SPARE_BYTES));
+    return this.#directSpares.pop();
   }
 
-  #pieceOf(staging: Buffer): Buffer {
-    const { background, isUrgent } = this.#options;
-    return isUrgent() ? staging : staging.subarray(0, background.pieceBytes);
+  /** Large writes take turns at the aligned staging area. */
+  #writeStaged(segment: Segment, bytes: EntryBytes, direct: boolean): Promise<void> {
+    this.#staging ??= this.#options.disk.allocate(STAGING_BYTES);
+    this.#stagingBytes = Math.min(
+      STAGING_BYTES,
+      this.#stagingBytes + (bytes.leftBytes > this.#stagingBytes ? STAGING_STEP_BYTES : 0),
+    );
+    const staging = this.#staging.subarray(0, this.#stagingBytes);
+    const written = this.#stagingFree.then(() => this.#writeThrough(staging, segment, bytes, direct));
+    this.#stagingFree = written.catch(() => undefined);
+    return written;
+  }
+
+  /** Copies the bytes to `staging`, and writes it to the file each time it holds a piece. */
+  #writeThrough(staging: Buffer, segment: Segment, bytes: EntryBytes, direct: boolean): Promise<void> {
+    const { files, background, isUrgent } = this.#options;
+    return files.use(segment.path, direct ? DIRECT : CACHED, async (file) => {
+      while (bytes.leftBytes > 0) {
+        const { position } = bytes;
+        const count = bytes.take(
+          staging,
+          isUrgent() ? staging.length : Math.min(staging.length, background.pieceBytes),
+        );
+        const turn = this.#lane.take(Math.max(count, WRITE_COST_BYTES_MIN));
+        if (turn !== undefined) await turn;
+        await file.write(staging, 0, count, position);
+      }
+    });
   }
 
   /** Adds the entries that end at or before `position` to the segment, and reports them as flushed. */
@@ -410,9 +414,9 @@ export class SegmentWriter {
     let last: TailEntry | undefined;
     let bytes = 0;
     const sizeBefore = segment.sizeBytes;
-    for (const entry of entries) {
-      const size = entry.kind === EntryKind.Data ? entry.sizeBytes : 0;
-      if (segment.sizeBytes + size > position) break;
+    for (let at = 0; at < entries.length; at++) {
+      const entry = entries[at]!;
+      if (segment.sizeBytes + segmentBytes(entry) > position) break;
       segment.noteAppended(entry, log.segments.settings.indexIntervalBytes);
       last = entry;
       bytes += entry.sizeBytes;
@@ -429,5 +433,11 @@ function firstBatch(log: FlushableLog): TailEntry | undefined {
 }
 
 function batchBytes(entries: readonly TailEntry[]): number {
-  return entries.reduce((sum, entry) => sum + (entry.kind === EntryKind.Data ? entry.sizeBytes : 0), 0);
+  let bytes = 0;
+  for (const entry of entries) bytes += segmentBytes(entry);
+  return bytes;
+}
+
+function isInSegment({ segmentBase }: TailEntry): boolean {
+  return segmentBase !== -1;
 }

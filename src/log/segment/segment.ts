@@ -77,6 +77,8 @@ export class Segment {
   /** Leader epoch of a record according to the log's terms, not to its own bytes; 0 if unknown. */
   epochAt: (offset: Offset) => LeaderEpoch;
   readonly #folder: string;
+  /** Kept, since each flush looks the file up by its path several times. */
+  #path: { readonly swapNumber: number; readonly text: string } | undefined;
   lastIndex: Index;
   nextOffset: Offset;
   sizeBytes: number;
@@ -171,7 +173,9 @@ export class Segment {
 
   /** Path of the `.log` file. */
   get path(): string {
-    return this.filePath('.log');
+    if (this.#path?.swapNumber !== this.swapNumber)
+      this.#path = { swapNumber: this.swapNumber, text: this.filePath('.log') };
+    return this.#path.text;
   }
 
   /** Path of one of the segment's files, by suffix (".index"). */
@@ -215,8 +219,9 @@ export class Segment {
     this.index.noteBatch(this, lastOffset, entry.index, indexIntervalBytes);
     if (this.sizeBytes === 0) this.firstTimestamp = entry.maxTimestamp;
     if (entry.baseOffset !== this.nextOffset) this.hasGaps = true;
-    if (entry.maxTimestamp > this.maxTimestamp) {
-      this.maxTimestamp = entry.maxTimestamp;
+    const { maxTimestamp } = entry;
+    if (maxTimestamp > this.maxTimestamp) {
+      this.maxTimestamp = maxTimestamp;
       this.maxTimestampOffset = lastOffset;
     }
     this.sizeBytes += entry.sizeBytes;

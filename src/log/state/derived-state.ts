@@ -1,7 +1,7 @@
 import type { Limits } from '../../base/index.ts';
 import { batchHeader } from '../../protocol/index.ts';
-import { type Entry, EntryKind, type Index } from '../../raft/index.ts';
-import type { Offset, TrackedEnd } from '../types.ts';
+import { type Entry, EntryKind, type Index, type Term } from '../../raft/index.ts';
+import type { Offset, TimestampMs, TrackedEnd } from '../types.ts';
 import type { LogFacts, LogImage } from './log-image.ts';
 import { MembershipRecord, NO_MEMBERSHIP } from './membership-record.ts';
 import { ProducerTable, type TableLimit } from './producer-table.ts';
@@ -27,6 +27,10 @@ export class DerivedState {
   onBegin: ((offset: Offset) => void) | undefined;
   /** Producers and transactions already include the entries up to this index; only replay appends older ones. */
   #trackedIndex!: Index;
+  /** The term of the last entry, or -1 if that is not known. With the next field, a usual batch needs only `producers`. */
+  #lastTerm: Term = -1;
+  /** Whether `transactions` or `remote` may wait for a commit. */
+  #mayAwaitCommit = true;
   readonly #limits: Limits;
 
   constructor(image: DerivedImage, limit: TableLimit, limits: Limits) {
@@ -44,6 +48,8 @@ export class DerivedState {
     this.members = new MembershipRecord(membership ?? NO_MEMBERSHIP);
     this.remote.load(remote);
     this.#trackedIndex = committedIndex;
+    this.#lastTerm = -1;
+    this.#mayAwaitCommit = true;
   }
 
   get trackedIndex(): Index {
@@ -56,6 +62,7 @@ export class DerivedState {
     this.transactions.load(other.transactions.image(index));
     this.producers.load(other.producers.committed());
     this.#trackedIndex = Math.max(this.#trackedIndex, index);
+    this.#mayAwaitCommit = true;
   }
 
   /** See PartitionLog.trackedEnd. */
@@ -68,20 +75,27 @@ export class DerivedState {
   }
 
   /** Applies an appended entry. `nextRecordOffset`: the log end offset before it. */
-  append(entry: Entry, nextRecordOffset: Offset): void {
-    this.members.append(entry);
-    this.remote.append(entry);
-    this.terms.append(entry.index, entry.term, nextRecordOffset);
-    if (entry.kind === EntryKind.Data && entry.index > this.#trackedIndex) this.track(entry.index, entry.data);
+  append(entry: Entry, nextRecordOffset: Offset, nowMs: TimestampMs): void {
+    if (entry.term !== this.#lastTerm) this.terms.append(entry.index, entry.term, nextRecordOffset);
+    this.#lastTerm = entry.term;
+    if (entry.kind !== EntryKind.Data) {
+      this.members.append(entry);
+      this.remote.append(entry);
+      this.#mayAwaitCommit = true;
+    } else if (entry.index > this.#trackedIndex) this.track(entry.index, entry.data, nowMs);
   }
 
   commitTo(index: Index): void {
     this.producers.commitTo(index);
+    if (!this.#mayAwaitCommit) return;
     this.transactions.commitTo(index);
-    if (this.remote.commitTo(index) && this.remote.beginAt > 0) this.onBegin?.(this.remote.beginAt);
+    const hasNewHead = this.remote.commitTo(index);
+    this.#mayAwaitCommit = this.transactions.awaitsCommit || this.remote.awaitsCommit;
+    if (hasNewHead && this.remote.beginAt > 0) this.onBegin?.(this.remote.beginAt);
   }
 
   truncateFrom(index: Index): void {
+    this.#lastTerm = -1;
     this.terms.truncateFrom(index);
     this.producers.truncateFrom(index);
     this.transactions.truncateFrom(index);
@@ -101,15 +115,16 @@ export class DerivedState {
   }
 
   /** Applies a batch to producers and transactions. */
-  track(index: Index, data: Buffer): void {
+  track(index: Index, data: Buffer, nowMs?: TimestampMs): void {
     const producerId = batchHeader.exactProducerId(data, 0);
     if (producerId === -1) return;
     if (!batchHeader.isTransactional(data, 0)) {
-      this.producers.append(index, data);
+      this.producers.append(index, data, nowMs);
       return;
     }
+    this.#mayAwaitCommit = true;
     const wasOpen = this.producers.hasOpenTransaction(producerId);
-    const end = this.producers.append(index, data);
+    const end = this.producers.append(index, data, nowMs);
     if (end !== undefined) this.transactions.end(index, end);
     else if (!wasOpen && this.producers.hasOpenTransaction(producerId))
       this.transactions.begin(index, producerId, batchHeader.baseOffset(data, 0));

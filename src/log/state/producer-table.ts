@@ -26,6 +26,7 @@ interface Undo {
   readonly index: Index;
   readonly producerId: ProducerId;
   readonly before: ProducerFacts | undefined;
+  next: Undo | undefined;
 }
 
 /** The end of a transaction, from its control batch. */
@@ -51,6 +52,11 @@ const PRODUCERS_A_PIECE = 256;
 const NO_PRODUCERS = new Map<ProducerId, ProducerFacts>();
 const NO_CHANGES = new Set<ProducerId>();
 
+/** States with one to five batches. A copy has its final length and takes large numbers, so it is allocated only once. */
+const BLANK_FACTS = Array.from({ length: BATCHES_KEPT }, (_, at) =>
+  Array.from({ length: FIELDS + (at + 1) * BATCH_FIELDS }, () => Number.MAX_SAFE_INTEGER),
+);
+
 const SEQUENCE_OK: SequenceCheck = { kind: 'ok' };
 const SEQUENCE_OK_IN_TRANSACTION: SequenceCheck = { kind: 'ok', inTransaction: true };
 
@@ -67,8 +73,9 @@ export class ProducerTable implements ProducerStates, LimitedProducers {
   readonly #limits: Limits;
   /** Producers in the order of their last append. */
   #producers = NO_PRODUCERS;
-  /** Undoes appends above the commit index; oldest first. */
-  #undo: Undo[] = [];
+  /** The ends of the list that undoes the appends above the commit index. */
+  #oldestUndo: Undo | undefined;
+  #newestUndo: Undo | undefined;
   /** Producers whose committed state differs from the last checkpoint; undefined: the next one takes all. */
   #changed: Set<ProducerId> | undefined;
 
@@ -129,12 +136,12 @@ export class ProducerTable implements ProducerStates, LimitedProducers {
   }
 
   /** Applies an appended batch. Returns the transaction that it ended, if it is an end marker. */
-  append(index: Index, batch: Buffer): TransactionEnd | undefined {
+  append(index: Index, batch: Buffer, nowMs = this.#limit.nowMs()): TransactionEnd | undefined {
     const producerId = batchHeader.exactProducerId(batch, 0);
     if (producerId === NO_PRODUCER) return undefined;
     const before = this.#producers.get(producerId);
-    this.#undo.push({ index, producerId, before });
-    if (batchHeader.isControl(batch, 0)) return this.#appendMarker(producerId, before, batch);
+    this.#addUndo({ index, producerId, before, next: undefined });
+    if (batchHeader.isControl(batch, 0)) return this.#appendMarker(producerId, before, batch, nowMs);
     const producerEpoch = batchHeader.producerEpoch(batch, 0);
     const baseOffset = batchHeader.baseOffset(batch, 0);
     const timestampMs = batchHeader.maxTimestamp(batch, 0);
@@ -143,12 +150,11 @@ export class ProducerTable implements ProducerStates, LimitedProducers {
     const kept = before !== undefined && before[Field.Epoch] === producerEpoch ? before.length : FIELDS;
     // If five batches are stored already, the oldest is dropped.
     const skipped = kept === FIELDS + BATCHES_KEPT * BATCH_FIELDS ? BATCH_FIELDS : 0;
-    // Allocated with its final length, because an array that grows takes memory in advance.
-    const facts = new Array<number>(kept - skipped + BATCH_FIELDS);
+    const facts = BLANK_FACTS[(kept - skipped - FIELDS) / BATCH_FIELDS]!.slice();
     facts[Field.Epoch] = producerEpoch;
     facts[Field.CoordinatorEpoch] = before?.[Field.CoordinatorEpoch] ?? -1;
     facts[Field.TxnStartOffset] = txnStartOffset;
-    facts[Field.LastTimestampMs] = Math.max(timestampMs, this.#limit.nowMs());
+    facts[Field.LastTimestampMs] = Math.max(timestampMs, nowMs);
     for (let at = FIELDS + skipped; at < kept; at++) facts[at - skipped] = before![at]!;
     const added = facts.length - BATCH_FIELDS;
     facts[added + BatchField.FirstSequence] = batchHeader.baseSequence(batch, 0);
@@ -162,24 +168,38 @@ export class ProducerTable implements ProducerStates, LimitedProducers {
 
   /** Appends at or below `index` can no longer be undone. */
   commitTo(index: Index): void {
-    let count = 0;
-    while (count < this.#undo.length && this.#undo[count]!.index <= index)
-      this.#noteChanged(this.#undo[count++]!.producerId);
-    if (count > 0) this.#undo.splice(0, count);
+    let undo = this.#oldestUndo;
+    for (; undo !== undefined && undo.index <= index; undo = undo.next) this.#noteChanged(undo.producerId);
+    this.#oldestUndo = undo;
+    if (undo === undefined) this.#newestUndo = undefined;
   }
 
   /** Undoes the appends from `index` on. */
   truncateFrom(index: Index): void {
-    while (this.#undo.length > 0 && this.#undo.at(-1)!.index >= index) {
-      const { producerId, before } = this.#undo.pop()!;
+    const all = [...this.#undos()];
+    while (all.length > 0 && all.at(-1)!.index >= index) {
+      const { producerId, before } = all.pop()!;
       if (before === undefined) this.#forget(producerId);
       else this.#set(producerId, before);
     }
+    this.#oldestUndo = all[0];
+    this.#newestUndo = all.at(-1);
+    if (this.#newestUndo !== undefined) this.#newestUndo.next = undefined;
+  }
+
+  #addUndo(undo: Undo): void {
+    if (this.#newestUndo === undefined) this.#oldestUndo = undo;
+    else this.#newestUndo.next = undo;
+    this.#newestUndo = undo;
+  }
+
+  *#undos(): Generator<Undo> {
+    for (let undo = this.#oldestUndo; undo !== undefined; undo = undo.next) yield undo;
   }
 
   /** All producers as they were at the commit index. */
   committed(): ProducerFactsById {
-    if (this.#undo.length === 0) return new Map(this.#producers);
+    if (this.#oldestUndo === undefined) return new Map(this.#producers);
     const producers = new Map(this.#producers);
     for (const [producerId, before] of this.#beforeUndo()) {
       if (before === undefined) producers.delete(producerId);
@@ -195,7 +215,8 @@ export class ProducerTable implements ProducerStates, LimitedProducers {
   takeChanges(all: boolean): ProducerChanges {
     const changed = all ? undefined : this.#changed;
     this.#changed = NO_CHANGES;
-    const isEmpty = changed === undefined ? this.#producers.size === 0 && this.#undo.length === 0 : changed.size === 0;
+    const isEmpty =
+      changed === undefined ? this.#producers.size === 0 && this.#oldestUndo === undefined : changed.size === 0;
     if (isEmpty) return { isAll: changed === undefined, producers: [] };
     const before = this.#beforeUndo();
     const producers: (readonly [ProducerId, ProducerFacts | undefined])[] = [];
@@ -224,7 +245,8 @@ export class ProducerTable implements ProducerStates, LimitedProducers {
     // `expire` may be going through them.
     if (this.#producers.size > 0) this.#producers.clear();
     this.#changed = undefined;
-    this.#undo = [];
+    this.#oldestUndo = undefined;
+    this.#newestUndo = undefined;
   }
 
   /**
@@ -298,16 +320,21 @@ export class ProducerTable implements ProducerStates, LimitedProducers {
   /** For each producer with appends that can be undone: its state before the first of them. */
   #beforeUndo(): ReadonlyMap<ProducerId, ProducerFacts | undefined> {
     const first = new Map<ProducerId, ProducerFacts | undefined>();
-    for (const { producerId, before } of this.#undo) if (!first.has(producerId)) first.set(producerId, before);
+    for (const { producerId, before } of this.#undos()) if (!first.has(producerId)) first.set(producerId, before);
     return first;
   }
 
-  #appendMarker(producerId: ProducerId, before: ProducerFacts | undefined, batch: Buffer): TransactionEnd | undefined {
+  #appendMarker(
+    producerId: ProducerId,
+    before: ProducerFacts | undefined,
+    batch: Buffer,
+    nowMs: TimestampMs,
+  ): TransactionEnd | undefined {
     const marker = readControlRecord(batch, 0);
     if (marker.type !== ControlType.Commit && marker.type !== ControlType.Abort) return undefined;
     const producerEpoch = batchHeader.producerEpoch(batch, 0);
     const batches = before !== undefined && before[Field.Epoch] === producerEpoch ? before.slice(FIELDS) : [];
-    const timestampMs = Math.max(batchHeader.maxTimestamp(batch, 0), this.#limit.nowMs());
+    const timestampMs = Math.max(batchHeader.maxTimestamp(batch, 0), nowMs);
     this.#setNewest(producerId, [producerEpoch, marker.coordinatorEpoch, -1, timestampMs, ...batches]);
     if (before === undefined || !isOpen(before)) return undefined;
     const lastOffset = batchHeader.lastOffset(batch, 0);

@@ -58,6 +58,10 @@ export class RemoteRecord {
     if (this.#pending.length > 0) this.#pending = this.#pending.filter((each) => each.index < index);
   }
 
+  get awaitsCommit(): boolean {
+    return this.#pending.length > 0;
+  }
+
   /** Returns whether another head counts from now on. */
   commitTo(index: Index): boolean {
     if (this.#pending.length === 0 || this.#pending[0]!.index > index) return false;

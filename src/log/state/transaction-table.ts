@@ -95,6 +95,11 @@ export class TransactionTable {
     if (aborted.length > 0) this.#addAborted(aborted.map((each) => ({ ...each, lastOffset: each.end!.lastOffset })));
   }
 
+  /** Whether a marker is not committed. */
+  get awaitsCommit(): boolean {
+    return this.#ending.length > 0;
+  }
+
   truncateFrom(index: Index): void {
     while ((this.#ending.at(-1)?.end?.index ?? 0) >= index) this.#ending.pop()!.end = undefined;
     // Stable ones began at committed entries, so they are not among these.

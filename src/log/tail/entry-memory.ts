@@ -1,44 +1,140 @@
-import type { BufferPool, SmallCopies } from '../../base/index.ts';
+import { type BufferPool, type SharedBuffer, SharedCopies } from '../../base/index.ts';
+import { ENTRY_OVERHEAD_BYTES, type TailEntry } from './tail-entry.ts';
 
-/** Memory of the entries of one append, which is given back when all of them have released it. */
-export class OwnedLease implements EntryLease {
-  readonly #onReleased: () => void;
-  #holders: number;
+/** Unused memory in the buffers of entries, as a share of the tail's limit, from which buffers are emptied. */
+const UNUSED_SHARE_MAX = 1 / 4;
+/** A buffer is emptied if its entries use less than this share. At `UNUSED_SHARE_MAX`, at least one does. */
+const USED_SHARE_MIN = 1 / (1 + UNUSED_SHARE_MAX);
+/** Larger entries are never moved, since the write-ahead log may take several writes to read their bytes. */
+const MOVED_BYTES_MAX = 1 << 20;
+/** Limits the work for one new buffer. */
+const VISITS_MAX = 32;
 
-  constructor(entryCount: number, onReleased: () => void) {
-    this.#holders = entryCount;
-    this.#onReleased = onReleased;
-  }
-
-  release(): void {
-    this.#holders--;
-    if (this.#holders === 0) this.#onReleased();
-  }
-}
-
-interface EntryLease {
-  release(): void;
-}
-
-export interface StoredBytes {
+/** A buffer that has the bytes of entries, of any number of logs. */
+export class EntryBuffer {
   readonly bytes: Buffer;
-  /** Released once by the entry; undefined if the bytes are left to the garbage collector. */
-  readonly lease: EntryLease | undefined;
+  readonly shared: SharedBuffer;
+  /** All entries that were placed here, also those that have left. */
+  readonly entries: TailEntry[] = [];
+  /** `memoryBytes` of those that have not. */
+  usedBytes = 0;
+  readonly memory: EntryMemory;
+
+  constructor(shared: SharedBuffer, memory: EntryMemory) {
+    this.bytes = shared.bytes;
+    this.shared = shared;
+    this.memory = memory;
+  }
+
+  get heldBytes(): number {
+    return this.bytes.length + this.entries.length * ENTRY_OVERHEAD_BYTES;
+  }
 }
 
 /**
- * Reusable memory for the entries of all tails. Fresh memory outside the JavaScript heap would make V8 collect the
- * whole heap every few megabytes.
+ * Keeps the bytes of the entries of all tails. They stay in the buffer in which they arrived, be it a request or a
+ * leader's frame, and that buffer returns to the pool with its last entry.
+ *
+ * Example: a request of 1 MB has one small batch of a quiet partition, which is not flushed for minutes. When too much
+ * memory is held like that, the remaining entries of the oldest such buffers are copied together.
  */
 export class EntryMemory {
-  readonly #pool: BufferPool;
+  readonly pool: BufferPool;
+  readonly #copies: SharedCopies;
+  readonly #tailBytesMax: number;
+  /** In the order in which they are visited. */
+  readonly #buffers = new Map<SharedBuffer, EntryBuffer>();
+  /** Saves a look-up for all but the first batch of a request. */
+  #latest: EntryBuffer | undefined;
+  #heldBytes = 0;
+  #usedBytes = 0;
 
-  constructor(pool: BufferPool) {
-    this.#pool = pool;
+  constructor(pool: BufferPool, tailBytesMax: number) {
+    this.pool = pool;
+    this.#copies = new SharedCopies(pool);
+    this.#tailBytesMax = tailBytesMax;
   }
 
-  /** Copies `data`; a small entry is stored with the other small ones of its log. */
-  store(data: Buffer, small: SmallCopies): StoredBytes {
-    return this.#pool.copy(data) ?? { bytes: small.copy(data), lease: undefined };
+  /** Memory that the entries keep from the pool, with what they do not use of it. */
+  get heldBytes(): number {
+    return this.#heldBytes;
   }
+
+  /** Gives a new entry its bytes: `data` itself if that lies in `shared`, else a copy. */
+  keep(entry: TailEntry, data: Buffer, shared: SharedBuffer | undefined): void {
+    const count = this.#buffers.size;
+    const at = shared === undefined ? -1 : positionIn(shared.bytes, data);
+    const wouldWaste = at !== -1 && data.length > MOVED_BYTES_MAX && 2 * data.length < shared!.bytes.length;
+    if (at === -1 || wouldWaste) this.#copy(entry, data, 0);
+    else entry.place(this.#add(entry, shared!), at, data);
+    if (this.#buffers.size > count) this.#emptySparseBuffers();
+  }
+
+  /** `entry` no longer needs its bytes in `buffer`. */
+  remove(entry: TailEntry, buffer: EntryBuffer): void {
+    this.#usedBytes -= entry.memoryBytes;
+    buffer.usedBytes -= entry.memoryBytes;
+    if (buffer.usedBytes > 0) return;
+    this.#heldBytes -= buffer.heldBytes;
+    this.#buffers.delete(buffer.shared);
+    if (this.#latest === buffer) this.#latest = undefined;
+    buffer.shared.release();
+  }
+
+  #copy(entry: TailEntry, source: Buffer, start: number): void {
+    const shared = this.#copies.copy(source, start, start + entry.sizeBytes);
+    entry.place(this.#add(entry, shared), this.#copies.at, undefined);
+    shared.release();
+  }
+
+  #add(entry: TailEntry, shared: SharedBuffer): EntryBuffer {
+    const buffer = this.#latest?.shared === shared ? this.#latest : this.#bufferOf(shared);
+    this.#latest = buffer;
+    buffer.entries.push(entry);
+    buffer.usedBytes += entry.memoryBytes;
+    this.#usedBytes += entry.memoryBytes;
+    this.#heldBytes += ENTRY_OVERHEAD_BYTES;
+    return buffer;
+  }
+
+  #bufferOf(shared: SharedBuffer): EntryBuffer {
+    let buffer = this.#buffers.get(shared);
+    if (buffer === undefined) {
+      buffer = new EntryBuffer(shared, this);
+      shared.retain();
+      this.#buffers.set(shared, buffer);
+      this.#heldBytes += buffer.heldBytes;
+    }
+    return buffer;
+  }
+
+  get #isWasteful(): boolean {
+    return this.#heldBytes - this.#usedBytes > Math.max(this.#tailBytesMax, this.#usedBytes) * UNUSED_SHARE_MAX;
+  }
+
+  #emptySparseBuffers(): void {
+    if (!this.#isWasteful) return;
+    // The newest buffer is still getting its entries.
+    const newest = this.#latest;
+    for (const buffer of this.#buffers.values().take(Math.min(VISITS_MAX, this.#buffers.size))) {
+      const isComplete = buffer !== newest && !this.#copies.isFilling(buffer.shared);
+      if (isComplete && buffer.usedBytes < buffer.heldBytes * USED_SHARE_MIN) this.#empty(buffer);
+      if (this.#buffers.delete(buffer.shared)) this.#buffers.set(buffer.shared, buffer);
+      if (!this.#isWasteful) return;
+    }
+  }
+
+  #empty(buffer: EntryBuffer): void {
+    for (const entry of buffer.entries) {
+      if (!entry.isMovableFrom(buffer) || entry.sizeBytes > MOVED_BYTES_MAX) continue;
+      this.#copy(entry, buffer.bytes, entry.at);
+      this.remove(entry, buffer);
+    }
+  }
+}
+
+/** Where `part` begins in `whole`; -1 if it lies elsewhere. */
+function positionIn(whole: Buffer, part: Buffer): number {
+  const at = part.byteOffset - whole.byteOffset;
+  return part.buffer === whole.buffer && at >= 0 && at + part.length <= whole.length ? at | 0 : -1;
 }

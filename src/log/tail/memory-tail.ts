@@ -1,6 +1,5 @@
 import { assert, type Limits } from '../../base/index.ts';
 import { EntryKind, type Index, type Term } from '../../raft/index.ts';
-import type { LogRead, LogReadRequest } from '../record-log.ts';
 import type { Offset } from '../types.ts';
 import type { TailBudget, TailHolder } from './tail-budget.ts';
 import type { TailEntry } from './tail-entry.ts';
@@ -51,6 +50,10 @@ export class MemoryTail implements TailHolder {
     return this.#flushed;
   }
 
+  get isOfFollower(): boolean {
+    return this.#role === 'follower';
+  }
+
   get unflushedBytes(): number {
     return this.#unflushedBytes;
   }
@@ -69,14 +72,13 @@ export class MemoryTail implements TailHolder {
   }
 
   at(index: Index): TailEntry | undefined {
-    const first = this.first;
-    if (first === undefined || index < first.index) return undefined;
-    return this.#entries[this.#head + index - first.index];
+    // Counted from the end, since the first entry is rarely in the processor's cache.
+    const at = this.#entries.length - 1 - (this.lastIndex - index);
+    return at < this.#head || index > this.lastIndex ? undefined : this.#entries[at];
   }
 
   push(entry: TailEntry): void {
-    const last = this.last;
-    assert(last === undefined || entry.index === last.index + 1, 'entries are contiguous');
+    assert(this.#head === this.#entries.length || entry.index === this.lastIndex + 1, 'entries are contiguous');
     // Most of thousands of logs have only their leader's first entry, and `push` would make room for 16 more.
     if (this.#entries.length === 0) this.#entries = [entry];
     else this.#entries.push(entry);
@@ -131,7 +133,7 @@ export class MemoryTail implements TailHolder {
     const entries = this.#entries.splice(from) as TailEntry[];
     let memoryBytes = 0;
     for (const entry of entries) {
-      entry.dropped = true;
+      entry.drop();
       this.#unflushedBytes -= entry.sizeBytes;
       this.#unflushedOwnBytes -= ownBytes(entry);
       memoryBytes += entry.memoryBytes;
@@ -224,7 +226,7 @@ export class MemoryTail implements TailHolder {
     let bytes = 0;
     for (let entry = this.first; entry !== undefined && entry.index <= last; entry = this.first) {
       bytes += entry.memoryBytes;
-      entry.release();
+      entry.evict();
       this.#entries[this.#head++] = undefined;
     }
     if (this.#head === this.#entries.length) {
@@ -239,53 +241,30 @@ export class MemoryTail implements TailHolder {
 
   /** The first entry whose `nextOffset` is above `offset`. */
   firstPast(offset: Offset): TailEntry | undefined {
-    let low = this.#head;
     let high = this.#entries.length;
+    // Most readers want the newest entries, so the search goes back from the end in growing steps.
+    let low = high;
+    for (let step = 1; low > this.#head && this.#entries[low - 1]!.nextOffset > offset; step *= 2) {
+      high = low - 1;
+      low = Math.max(this.#head, low - step);
+    }
     while (low < high) {
       const middle = (low + high) >>> 1;
       if (this.#entries[middle]!.nextOffset > offset) high = middle;
       else low = middle + 1;
     }
-    return this.#entries[low];
+    return low < this.#entries.length ? this.#entries[low] : undefined;
   }
 
   /** Entries in [from, end), which must be in memory, up to `bytesMax` but at least one. */
   entries(from: Index, end: Index, bytesMax: number): readonly TailEntry[] {
-    const result: TailEntry[] = [];
-    let bytes = 0;
-    for (let index = from; index < end; index++) {
-      const entry = this.at(index)!;
-      bytes += entry.sizeBytes;
-      if (result.length > 0 && bytes > bytesMax) break;
-      result.push(entry);
+    let count = 0;
+    for (let bytes = 0; from + count < end; count++) {
+      bytes += this.at(from + count)!.sizeBytes;
+      if (count > 0 && bytes > bytesMax) break;
     }
-    return result;
-  }
-
-  /**
-   * Reads whole batches, starting with the one that contains `offset`. They stay in memory until the read is released.
-   */
-  read({ offset, endOffset, bytesMax, atLeastOneBatch }: LogReadRequest): LogRead {
-    const buffers: Buffer[] = [];
-    const retained: TailEntry[] = [];
-    let sizeBytes = 0;
-    let nextOffset = offset;
-    let entry = this.firstPast(offset);
-    for (; entry !== undefined; entry = this.at(entry.index + 1)) {
-      if (entry.kind !== EntryKind.Data) continue;
-      if (sizeBytes === 0 && entry.baseOffset >= endOffset) nextOffset = endOffset;
-      if (entry.nextOffset > endOffset) break;
-      if (sizeBytes + entry.sizeBytes > bytesMax && !(sizeBytes === 0 && atLeastOneBatch)) break;
-      buffers.push(entry.data);
-      entry.retain();
-      retained.push(entry);
-      sizeBytes += entry.sizeBytes;
-      nextOffset = entry.nextOffset;
-    }
-    const release = (): void => {
-      for (const each of retained) each.release();
-    };
-    return { buffers, sizeBytes, nextOffset, release };
+    const at = this.#entries.length - 1 - (this.lastIndex - from);
+    return this.#entries.slice(at, at + count) as TailEntry[];
   }
 }
 

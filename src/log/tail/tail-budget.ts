@@ -114,7 +114,7 @@ export class TailBudget {
   added(bytes: number): void {
     this.#metrics.tailBytes += bytes;
     this.#metrics.unflushedBytes += bytes;
-    this.#evict();
+    if (this.#isOver) this.#evict();
   }
 
   /** A peer needs fewer entries than before. */
@@ -180,7 +180,7 @@ export class TailBudget {
   }
 
   #evict(): void {
-    this.#freedBytes += this.#dropNeeded(({ holder, throughIndex }) => !holder.isNeededByPeer(throughIndex));
+    this.#freedBytes += this.#dropNeeded(isUnneeded);
     while (this.#isOver && this.#head < this.#flushed.length) {
       const piece = this.#flushed[this.#head++]!;
       if (piece.holder.isNeededByPeer(piece.throughIndex)) this.#neededByPeers.push(piece);
@@ -232,4 +232,8 @@ export class TailBudget {
 
 function admit(waiting: (() => void)[]): void {
   if (waiting.length > 0) for (const resolve of waiting.splice(0)) resolve();
+}
+
+function isUnneeded({ holder, throughIndex }: FlushedPiece): boolean {
+  return !holder.isNeededByPeer(throughIndex);
 }

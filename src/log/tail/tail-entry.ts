@@ -6,33 +6,35 @@ import { decodeRemoteHead } from '../remote-head.ts';
 import type { Offset, TimestampMs } from '../types.ts';
 import type { WalItem, WalOwner } from '../wal/wal.ts';
 import { FrameType } from '../wal/wal-format.ts';
-import type { StoredBytes } from './entry-memory.ts';
+import type { EntryBuffer } from './entry-memory.ts';
+
+/** What an entry counts besides its bytes. This object and its slots in lists take three quarters of it. */
+export const ENTRY_OVERHEAD_BYTES = 250;
+
+/** The parts of `#holders`. */
+const TAIL = 1;
+const READER = 2;
+
+export interface EntryOwner extends WalOwner {
+  /** Number of the log in the write-ahead log. */
+  readonly number: number;
+}
 
 /**
- * Memory that an entry takes besides its bytes: this object, the view and its slots in lists (heap snapshot, Node 24).
- */
-const ENTRY_OVERHEAD_BYTES = 300;
-
-/**
- * An entry in memory, which serves Raft and fetches and is the frame of the write-ahead log. Its bytes are its own,
- * usually from a pool, and return there when the tail and all other holders have released the entry.
+ * An entry in memory. It is the only object that a batch leaves behind: Raft's entry, the frame of the write-ahead log,
+ * and what fetches and flushes read. `EntryMemory` gives it its bytes, and may move them unless the entry is retained.
  */
 export class TailEntry implements Entry, WalItem {
-  readonly type: FrameType = FrameType.Entry;
-  readonly flags = 0;
+  readonly owner: EntryOwner;
   readonly index: Index;
   readonly term: Term;
   readonly kind: EntryKind;
-  readonly data: Buffer;
-  readonly payloadCrc: number;
-  readonly owner: WalOwner;
-  readonly logNumber: number;
+  readonly sizeBytes: number;
   /** Offset of the first record; for Raft-only entries, the offset that the next record gets. */
   readonly baseOffset: Offset;
   /** Offset after the last record. */
   readonly nextOffset: Offset;
-  readonly maxTimestamp: TimestampMs;
-  generation = 0;
+  generation: number;
   /** Base offset of the segment to which the entry must be flushed, because it was written there directly; -1: any. */
   segmentBase: Offset = -1;
   /** Position in that segment where this process wrote it; -1: it did not. */
@@ -43,63 +45,139 @@ export class TailEntry implements Entry, WalItem {
   isCached = false;
   /** Truncated, or its write failed: a report that it is durable is ignored. */
   dropped = false;
-  readonly #lease: StoredBytes['lease'];
-  #holders = 1;
+  /** Position of its bytes in their buffer. */
+  at: number;
+  /** Undefined once the entry is evicted and released. */
+  #buffer: EntryBuffer | undefined;
+  #view: Buffer | undefined;
+  #holders = TAIL;
 
-  /** `stored`: the bytes that the entry keeps. `nextRecordOffset`: the log end offset before this entry. */
-  constructor(owner: WalOwner, logNumber: number, entry: Entry, nextRecordOffset: Offset, stored: StoredBytes) {
+  /** `nextRecordOffset`: the log end offset before this entry. */
+  constructor(owner: EntryOwner, index: Index, term: Term, kind: EntryKind, data: Buffer, nextRecordOffset: Offset) {
     this.owner = owner;
-    this.logNumber = logNumber;
-    this.index = entry.index;
-    this.term = entry.term;
-    this.kind = entry.kind;
-    this.data = stored.bytes;
-    this.#lease = stored.lease;
-    if (entry.kind === EntryKind.Data) {
-      this.payloadCrc = batchHeader.crc(entry.data, 0);
-      this.baseOffset = batchHeader.baseOffset(entry.data, 0);
-      this.nextOffset = batchHeader.lastOffset(entry.data, 0) + 1;
-      this.maxTimestamp = batchHeader.maxTimestamp(entry.data, 0);
+    this.index = index;
+    this.term = term;
+    this.kind = kind;
+    this.sizeBytes = data.length;
+    // As first values of the fields, these would make V8 allocate for each entry once one was given a double.
+    this.generation = 0;
+    this.at = 0;
+    if (kind === EntryKind.Data) {
+      this.baseOffset = batchHeader.baseOffset(data, 0);
+      this.nextOffset = this.baseOffset + batchHeader.lastOffsetDelta(data, 0) + 1;
     } else {
-      this.payloadCrc = crc32c(entry.data);
       this.baseOffset = nextRecordOffset;
-      this.nextOffset = Math.max(nextRecordOffset, beginAtOf(entry));
-      this.maxTimestamp = -1;
+      this.nextOffset = Math.max(nextRecordOffset, kind === EntryKind.Remote ? beginAtOf(data) : 0);
     }
   }
 
+  /** Valid until the next change of any log, unless the entry is retained. */
+  get data(): Buffer {
+    return this.#view ?? bytesOf(this.#buffer).subarray(this.at, this.at + this.sizeBytes);
+  }
+  get maxTimestamp(): TimestampMs {
+    return this.kind === EntryKind.Data ? batchHeader.maxTimestamp(bytesOf(this.#buffer), this.at) : -1;
+  }
+  /** Bytes that count towards the limit of `TailBudget`. */
+  get memoryBytes(): number {
+    return this.sizeBytes + ENTRY_OVERHEAD_BYTES;
+  }
+  /** Size of the buffer that stays in use for as long as the entry is retained. */
+  get bufferBytes(): number {
+    return bytesOf(this.#buffer).length;
+  }
+
+  // --- as a frame of the write-ahead log ---
+
+  get type(): FrameType {
+    return FrameType.Entry;
+  }
+  get flags(): number {
+    return 0;
+  }
+  get logNumber(): number {
+    return this.owner.number;
+  }
   get payload(): Buffer {
     return this.data;
   }
-
+  /** As an int32, since V8 allocates for larger numbers. */
+  get payloadCrc(): number {
+    if (this.kind !== EntryKind.Data) return crc32c(this.data) | 0;
+    return batchHeader.signedCrc(bytesOf(this.#buffer), this.at);
+  }
   get extra(): number {
     return this.baseOffset;
   }
 
-  get sizeBytes(): number {
-    return this.data.length;
+  /** Copies [from, to) of its bytes to `target`, as far as they fit. Returns their number. */
+  copyTo(target: Buffer, targetAt: number, from = 0, to = this.sizeBytes): number {
+    return bytesOf(this.#buffer).copy(target, targetAt, this.at + from, this.at + to);
   }
 
-  /** Bytes that count towards the limit of `TailBudget`. */
-  get memoryBytes(): number {
-    return this.data.length + ENTRY_OVERHEAD_BYTES;
+  // --- the life of its bytes ---
+
+  /** For `EntryMemory`. `view`: the bytes, if the caller has a view of them anyway. */
+  place(buffer: EntryBuffer, at: number, view: Buffer | undefined): void {
+    this.#buffer = buffer;
+    this.at = at;
+    this.#view = view;
   }
 
-  /** Keeps the bytes for another holder than the tail, until `release`. */
+  isMovableFrom(buffer: EntryBuffer): boolean {
+    return this.#buffer === buffer && this.#holders === TAIL;
+  }
+
+  /** Called when the entry is written. A view that lives longer would double the garbage collector's work. */
+  forgetView(): void {
+    this.#view = undefined;
+  }
+
+  /** Keeps the bytes where they are, also after an eviction, until `release`. */
   retain(): void {
-    this.#holders++;
+    assert(this.#buffer !== undefined, 'only an entry in memory is retained');
+    // The bytes of a dropped entry are never reused.
+    if (this.#holders > 0) this.#holders += READER;
   }
 
   release(): void {
-    this.#holders--;
-    assert(this.#holders >= 0, 'an entry is released as often as it was retained');
-    if (this.#holders === 0) this.#lease?.release();
+    if (this.dropped && this.#holders === 0) return;
+    assert(this.#holders >= READER, 'an entry is released as often as it was retained');
+    this.#letGo(READER);
+  }
+
+  /** The tail has evicted the entry. */
+  evict(): void {
+    this.#letGo(TAIL);
+  }
+
+  /** The entry was truncated. A write or a message may still be on its way, so its bytes stay readable. */
+  drop(): void {
+    this.dropped = true;
+    this.#buffer!.shared.abandon();
+    this.#letGo(TAIL);
+  }
+
+  #letGo(holder: number): void {
+    this.#holders -= holder;
+    if (this.#holders > 0) return;
+    const buffer = this.#buffer!;
+    if (!this.dropped) {
+      this.#buffer = undefined;
+      this.#view = undefined;
+    }
+    buffer.memory.remove(this, buffer);
   }
 }
 
-/** The offset at which the log continues after this entry, if the entry says so; else 0. */
-function beginAtOf({ kind, data }: Entry): Offset {
-  return kind === EntryKind.Remote ? (decodeRemoteHead(data).beginAt ?? 0) : 0;
+function bytesOf(buffer: EntryBuffer | undefined): Buffer {
+  assert(buffer !== undefined, 'the bytes of an entry are not read after its eviction');
+  return buffer.bytes;
+}
+
+/** The offset at which the log continues after this entry of kind `Remote`, if the entry says so; else 0. */
+function beginAtOf(data: Buffer): Offset {
+  return decodeRemoteHead(data).beginAt ?? 0;
 }
 
 /**

@@ -1,4 +1,5 @@
-import { type FrameQueue, notifyDurable, type WalItem } from './wal.ts';
+import { CommitOwners } from './commit-owners.ts';
+import type { FrameQueue, WalItem } from './wal.ts';
 
 /**
  * Replaces the write-ahead log on a disk that does not outlive the process: reports frames as durable in the next turn
@@ -11,6 +12,7 @@ export class VolatileQueue implements FrameQueue {
   readonly awaitedSequence = undefined;
   readonly isCommitFull = false;
   readonly #defer: (callback: () => void) => void;
+  readonly #owners = new CommitOwners();
   #pending: WalItem[] = [];
 
   constructor(defer: (callback: () => void) => void) {
@@ -21,9 +23,9 @@ export class VolatileQueue implements FrameQueue {
     this.#pending.push(item);
     if (this.#pending.length > 1) return;
     this.#defer(() => {
-      const items = this.#pending;
+      this.#owners.begin(this.#pending);
       this.#pending = [];
-      notifyDurable(items);
+      this.#owners.notify();
     });
   }
 

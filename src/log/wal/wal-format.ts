@@ -103,19 +103,21 @@ export function encodeCommitHead(
   let payloadBytes = 0;
   let version = 1;
   let at = COMMIT_HEADER_BYTES;
+  const view = new DataView(target.buffer, target.byteOffset, target.length);
   for (const frame of frames) {
-    const length = frame.payload === undefined ? 0 : frame.payload.length;
+    const { type, payload } = frame;
+    const length = payload === undefined ? 0 : payload.length;
     payloadBytes += length;
-    if (frame.type === FrameType.DirectEntry) version = 2;
-    target[at] = frame.type;
-    target[at + 1] = frame.kind;
-    target.writeUInt16LE(frame.flags, at + 2);
-    target.writeUInt32LE(frame.logNumber, at + 4);
-    target.writeUInt32LE(length, at + 8);
-    target.writeUInt32LE(frame.payloadCrc, at + 12);
-    target.writeDoubleLE(frame.index, at + 16);
-    target.writeDoubleLE(frame.term, at + 24);
-    target.writeDoubleLE(frame.extra, at + 32);
+    if (type === FrameType.DirectEntry) version = 2;
+    view.setUint8(at, type);
+    view.setUint8(at + 1, frame.kind);
+    view.setUint16(at + 2, frame.flags, true);
+    view.setUint32(at + 4, frame.logNumber, true);
+    view.setUint32(at + 8, length, true);
+    view.setUint32(at + 12, frame.payloadCrc, true);
+    view.setFloat64(at + 16, frame.index, true);
+    view.setFloat64(at + 24, frame.term, true);
+    view.setFloat64(at + 32, frame.extra, true);
     at += FRAME_BYTES;
   }
   target.writeUInt32LE(COMMIT_MAGIC, 0);

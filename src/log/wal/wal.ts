@@ -4,6 +4,7 @@ import { BlockWriter } from '../disk/block-writer.ts';
 import { type Disk, isNoRoom } from '../disk/disk.ts';
 import type { LogMetrics } from '../metrics.ts';
 import { LogError } from '../types.ts';
+import { CommitOwners } from './commit-owners.ts';
 import { CommitPace } from './commit-pace.ts';
 import {
   alignCommit,
@@ -28,7 +29,7 @@ const GATHER_SHARE = 0.9;
 /** Reserved at the end of each WAL file, at most, for frames that free space: a full disk may have no next file. */
 const RESERVED_BYTES_MAX = 64 << 10;
 const RESERVED_SHARE = 1 / 16;
-const PADDING = Buffer.alloc(COMMIT_ALIGNMENT_BYTES);
+const PADDINGS = Array.from({ length: COMMIT_ALIGNMENT_BYTES }, (_, length) => Buffer.alloc(length));
 /** Causes a commit, and nothing else: a replay skips the frames of logs that it does not know. */
 const EMPTY_FRAME: Frame = {
   ...{ type: FrameType.HardState, kind: EntryKind.NoOp, flags: 0, logNumber: 0xffff_ffff },
@@ -42,6 +43,8 @@ export interface WalOwner {
    * are not: a power loss would otherwise bring back references to these bytes.
    */
   readonly isReplacing?: boolean;
+  /** A note of `CommitOwners`, which saves it a map of all owners. */
+  lastRow?: number;
   /** `item` is durable, and so is everything that was pushed before it. */
   onItemDurable(item: WalItem): void;
   /** Called once after the `onItemDurable` calls of a commit; the owner reports its progress here. */
@@ -117,28 +120,18 @@ export interface FrameQueue {
   drained(): Promise<void>;
 }
 
-function frameBytes(item: WalItem): number {
-  return FRAME_BYTES + (item.payload === undefined ? 0 : item.payload.length);
+function frameBytes({ payload }: Frame): number {
+  return FRAME_BYTES + (payload === undefined ? 0 : payload.length);
+}
+
+function commitBytes(frames: readonly Frame[]): number {
+  let bytes = COMMIT_HEADER_BYTES;
+  for (const frame of frames) bytes += frameBytes(frame);
+  return bytes;
 }
 
 function freesSpace({ type }: WalItem): boolean {
   return type === FrameType.LogStart || type === FrameType.Delete;
-}
-
-function hasFewOwners(items: readonly WalItem[], ownersMax: number): boolean {
-  if (items.length <= ownersMax) return true;
-  const owners = new Set<WalOwner>();
-  return items.every(({ owner }) => owners.add(owner).size <= ownersMax);
-}
-
-/** Notifies the owners of `items` that these are durable. */
-export function notifyDurable(items: readonly WalItem[]): void {
-  const owners = new Set<WalOwner>();
-  for (const item of items) {
-    item.owner.onItemDurable(item);
-    owners.add(item.owner);
-  }
-  for (const owner of owners) owner.onCommitDurable();
 }
 
 /** The write-ahead log of a node. Frames that arrive during a write go out together in the next one. */
@@ -147,6 +140,7 @@ export class WriteAheadLog implements FrameQueue {
   readonly #writer: BlockWriter;
   readonly #pace: CommitPace;
   readonly #head: Buffer;
+  readonly #owners = new CommitOwners();
   #pending: WalItem[] = [];
   #pendingBytes = 0;
   #writingBytes = 0;
@@ -244,10 +238,9 @@ export class WriteAheadLog implements FrameQueue {
       // Start the next write before notifying the owners, so that the disk is never idle while there is work.
       next = error === undefined && awaitedBytes === 0 ? this.#beginCommit() : undefined;
       if (error !== undefined) this.#notifyFailed(items, error);
-      else if (hasFewOwners(items, this.#options.limits.walOwnersPerTurn)) notifyDurable(items);
       else {
-        this.#notifying = this.#notifyInTurns(items);
-        await this.#notifying;
+        this.#notifying = this.#notify(items);
+        if (this.#notifying !== undefined) await this.#notifying;
         this.#notifying = undefined;
       }
       if (this.#pendingBytes < awaitedBytes && this.#idle.length === 0) {
@@ -280,16 +273,27 @@ export class WriteAheadLog implements FrameQueue {
   }
 
   /**
-   * Notifies a few owners per turn of the event loop. The next commit is written meanwhile; its owners follow later.
+   * Notifies the owners of records in one step if its time allows, so that a commit wakes each fetch once and its
+   * responses leave together. Returns a promise if others follow in later turns. The next commit is written meanwhile.
    */
-  async #notifyInTurns(items: readonly WalItem[]): Promise<void> {
-    const owned = [...Map.groupBy(items, (item) => item.owner).values()];
+  #notify(items: readonly WalItem[]): Promise<void> | undefined {
+    const owners = this.#owners;
+    owners.begin(items);
     const { clock, defer, limits } = this.#options;
+    let others = owners.notify(limits.walOwnersPerTurn);
+    if (owners.isDone) return undefined;
     const steps = new FairSteps(clock, defer);
-    for (let at = 0; at < owned.length; at += limits.walOwnersPerTurn) {
-      // The first owners' work continues in promises, whose time shows only in the next turn.
-      if (at === limits.walOwnersPerTurn || steps.isOver) await steps.next(this);
-      notifyDurable(owned.slice(at, at + limits.walOwnersPerTurn).flat());
+    // The work of owners without records continues in promises, whose time shows only in the next turn.
+    while (!owners.isDone && others < limits.walOwnersPerTurn && !steps.isOver)
+      others += owners.notify(limits.walOwnersPerTurn);
+    return owners.isDone ? undefined : this.#notifyInTurns(owners, steps);
+  }
+
+  async #notifyInTurns(owners: CommitOwners, steps: FairSteps): Promise<void> {
+    await steps.next(this);
+    while (!owners.isDone) {
+      if (steps.isOver) await steps.next(this);
+      owners.notify(this.#options.limits.walOwnersPerTurn);
     }
   }
 
@@ -336,23 +340,15 @@ export class WriteAheadLog implements FrameQueue {
       const beganMs = clock.monotonicMs();
       const prepared = beforeCommit === undefined ? items : beforeCommit(items, this.#writer.scratch);
       const frames = prepared instanceof Promise ? await prepared : prepared;
-      let bytes = COMMIT_HEADER_BYTES + frames.length * FRAME_BYTES;
-      const parts: Buffer[] = [this.#head];
-      for (const { payload } of frames) {
-        if (payload === undefined || payload.length === 0) continue;
-        parts.push(payload);
-        bytes += payload.length;
-      }
+      const bytes = commitBytes(frames);
       const aligned = alignCommit(bytes);
-      if (aligned > bytes) parts.push(PADDING.subarray(0, aligned - bytes));
-      const isFull = this.#freeBytes(items.some(freesSpace)) < aligned;
+      const isFull = this.#freeBytes(false) < aligned && this.#freeBytes(items.some(freesSpace)) < aligned;
       if (isFull || this.#mayLeaveFile) await this.#rotate(aligned, isFull);
       const slot = this.#slot!;
       const { salt, slots } = this.#options;
       const headBytes = encodeCommitHead(this.#head, frames, slot.generation, this.#sequence, salt, slots.syncsWrites);
-      parts[0] = this.#head.subarray(0, headBytes);
       const startedMs = clock.monotonicMs();
-      await this.#writer.write(slot.file, this.#position, parts);
+      await this.#writer.write(slot.file, this.#position, this.#partsOf(frames, headBytes, aligned - bytes));
       if (!slots.syncsWrites && items.some(({ owner }) => owner.isReplacing)) await slots.sync();
       metrics.walSyncCount++;
       metrics.walSyncSeconds.observe((clock.monotonicMs() - startedMs) / 1000);
@@ -362,12 +358,29 @@ export class WriteAheadLog implements FrameQueue {
       this.#sequence++;
       this.#pace.note(items);
       this.#options.onCommitted?.(this.#writingBytes, clock.monotonicMs() - beganMs);
-      for (const item of items) item.generation = slot.generation;
-      if (items.some(({ type }) => deletesRecords(type))) this.#options.onDeletion();
+      this.#noteWritten(items, slot.generation);
       return undefined;
     } catch (error) {
       return await this.#toLogError(error);
     }
+  }
+
+  /** The bytes of a commit. The writer reads them at once, unless they exceed its staging area. */
+  #partsOf(frames: readonly Frame[], headBytes: number, paddingBytes: number): readonly Buffer[] {
+    const parts = new Array<Buffer>(frames.length + 2);
+    parts[0] = this.#head.subarray(0, headBytes);
+    for (let at = 0; at < frames.length; at++) parts[at + 1] = frames[at]!.payload ?? PADDINGS[0]!;
+    parts[frames.length + 1] = PADDINGS[paddingBytes]!;
+    return parts;
+  }
+
+  #noteWritten(items: readonly WalItem[], generation: number): void {
+    let hasDeletion = false;
+    for (const item of items) {
+      item.generation = generation;
+      hasDeletion ||= deletesRecords(item.type);
+    }
+    if (hasDeletion) this.#options.onDeletion();
   }
 
   /** Bytes left in the current WAL file; `isUrgent` includes the reserved ones. */

@@ -45,29 +45,33 @@ export function lastOffset(buffer: Buffer, at: number): number {
 
 /** Bytes after the length field. */
 export function batchLength(buffer: Buffer, at: number): number {
-  return buffer.readInt32BE(at + 8);
+  return readInt32(buffer, at + 8);
 }
 
 /** Bytes of the whole batch. */
 export function sizeBytes(buffer: Buffer, at: number): number {
-  return buffer.readInt32BE(at + 8) + LOG_OVERHEAD_BYTES;
+  return readInt32(buffer, at + 8) + LOG_OVERHEAD_BYTES;
 }
 
 export function partitionLeaderEpoch(buffer: Buffer, at: number): number {
-  return buffer.readInt32BE(at + 12);
+  return readInt32(buffer, at + 12);
 }
 
 export function setPartitionLeaderEpoch(buffer: Buffer, at: number, epoch: number): void {
-  buffer.writeInt32BE(epoch, at + 12);
+  writeInt32(buffer, at + 12, epoch);
 }
 
 export function magic(buffer: Buffer, at: number): number {
-  return buffer.readInt8(at + MAGIC_AT);
+  return (buffer[at + MAGIC_AT]! << 24) >> 24;
 }
 
 /** The CRC-32C in the header. */
 export function crc(buffer: Buffer, at: number): number {
-  return buffer.readUInt32BE(at + 17);
+  return signedCrc(buffer, at) >>> 0;
+}
+
+export function signedCrc(buffer: Buffer, at: number): number {
+  return readInt32(buffer, at + 17);
 }
 
 /** The CRC-32C computed from the batch. */
@@ -121,7 +125,7 @@ export function clearDeleteHorizon(buffer: Buffer, at: number): void {
 }
 
 export function lastOffsetDelta(buffer: Buffer, at: number): number {
-  return buffer.readInt32BE(at + 23);
+  return readInt32(buffer, at + 23);
 }
 
 export function baseTimestamp(buffer: Buffer, at: number): number {
@@ -167,11 +171,11 @@ export function setProducer(buffer: Buffer, at: number, id: number | bigint, epo
 }
 
 export function producerEpoch(buffer: Buffer, at: number): number {
-  return buffer.readInt16BE(at + 51);
+  return ((buffer[at + 51]! << 24) >> 16) | buffer[at + 52]!;
 }
 
 export function baseSequence(buffer: Buffer, at: number): number {
-  return buffer.readInt32BE(at + 53);
+  return readInt32(buffer, at + 53);
 }
 
 /** Sequence number of the last record. After 2^31 - 1, sequence numbers continue with 0. */
@@ -180,7 +184,7 @@ export function lastSequence(buffer: Buffer, at: number): number {
 }
 
 export function recordsCount(buffer: Buffer, at: number): number {
-  return buffer.readInt32BE(at + 57);
+  return readInt32(buffer, at + 57);
 }
 
 /**
@@ -235,11 +239,24 @@ export function write(buffer: Buffer, at: number, fields: HeaderFields): void {
   updateCrc(buffer, at);
 }
 
+/** Buffer's own methods check their arguments, which makes them too large to be inlined a dozen times for each batch. */
+function readInt32(buffer: Buffer, at: number): number {
+  return (buffer[at]! << 24) | (buffer[at + 1]! << 16) | (buffer[at + 2]! << 8) | buffer[at + 3]!;
+}
+
+function writeInt32(buffer: Buffer, at: number, value: number): void {
+  buffer[at] = value >> 24;
+  buffer[at + 1] = value >> 16;
+  buffer[at + 2] = value >> 8;
+  buffer[at + 3] = value;
+}
+
 function readInt64(buffer: Buffer, at: number): number {
-  const high = buffer.readInt32BE(at);
-  const low = buffer.readUInt32BE(at + 4);
+  const high = readInt32(buffer, at);
+  const low = readInt32(buffer, at + 4) >>> 0;
   // The product would make a double of a small number too, which takes memory of its own in each object.
-  return high === 0 ? low : high * 0x100000000 + low;
+  if (high === 0) return low;
+  return high === -1 && low === 0xffff_ffff ? -1 : high * 0x100000000 + low;
 }
 
 function writeInt64(buffer: Buffer, at: number, value: number): void {
@@ -249,6 +266,6 @@ function writeInt64(buffer: Buffer, at: number, value: number): void {
     return;
   }
   const high = Math.floor(value / 0x100000000);
-  buffer.writeInt32BE(high, at);
-  buffer.writeUInt32BE(value - high * 0x100000000, at + 4);
+  writeInt32(buffer, at, high);
+  writeInt32(buffer, at + 4, value - high * 0x100000000);
 }

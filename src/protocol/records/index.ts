@@ -17,6 +17,7 @@ export {
   type InspectOptions,
   inspectDecompressed,
   inspectRecords,
+  RecordsInspector,
   type RecordsSummary,
   STORED_UNCOMPRESSED_BYTES_MAX,
   UNCOMPRESSED_BYTES_MAX,

@@ -40,6 +40,8 @@ export interface InspectOptions {
   readonly isStrict?: boolean;
 }
 
+const NO_BYTES = Buffer.alloc(0);
+
 /**
  * Checks every record of the batch at `at`, which must have passed `validateBatch`: sizes must match to the byte,
  * offset deltas must ascend, and the count and last delta must match the header. Compressed records are decompressed
@@ -56,85 +58,107 @@ export function inspectDecompressed(
   options: InspectOptions,
   uncompressed: Buffer | undefined,
 ): RecordsSummary {
-  const count = header.recordsCount(buffer, at);
-  const lastOffsetDelta = header.lastOffsetDelta(buffer, at);
-  if (count < 0 || lastOffsetDelta < 0) {
-    throw new RecordsError('invalid', `record batch with ${count} records and last offset delta ${lastOffsetDelta}`);
-  }
-  const end = at + header.sizeBytes(buffer, at);
-  const codec = header.compression(buffer, at);
-  const from = at + header.HEADER_BYTES;
-  const baseTimestamp = header.baseTimestamp(buffer, at);
-  const { uncompressedBytesMax, gapsAllowed = false, isStrict } = options;
-  const check = (bytes: Buffer, start = 0, to = bytes.length) =>
-    walk(new VarintCursor(bytes, start, to), count, baseTimestamp, gapsAllowed);
-  let summary: ReturnType<typeof walk>;
-  if (codec === header.Compression.None) summary = check(buffer, from, end);
-  else if (uncompressed !== undefined) summary = check(uncompressed);
-  else summary = withDecompressed(codec, buffer.subarray(from, end), uncompressedBytesMax, check, isStrict);
-  if (summary.lastDelta > lastOffsetDelta || (!gapsAllowed && summary.lastDelta !== lastOffsetDelta)) {
-    throw new RecordsError(
-      'invalid',
-      `last offset delta is ${lastOffsetDelta}, but that of the last record is ${summary.lastDelta}`,
-    );
-  }
-  return summary;
+  return new RecordsInspector().inspect(buffer, at, options, uncompressed);
 }
 
-/** Checks `count` records that fill the range of `cursor` in one pass. Allocates only its result. */
-function walk(
-  cursor: VarintCursor,
-  count: number,
-  baseTimestamp: number,
-  gapsAllowed: boolean,
-): RecordsSummary & { lastDelta: number } {
-  const { position: start, end } = cursor;
-  let maxTimestamp = -1;
-  let maxTimestampOffsetDelta = -1;
-  let minTimestamp = -1;
-  let nullKeyIndex = -1;
-  let largestRecordBytes = 0;
-  let lastDelta = -1;
-  for (let index = 0; index < count; index++) {
-    const length = cursor.varint();
-    const recordEnd = cursor.position + length;
-    if (length < 0 || recordEnd > end) throw malformed(index, `has length ${length}`);
-    if (length > largestRecordBytes) largestRecordBytes = length;
-    cursor.position += 1;
-    const timestamp = baseTimestamp + cursor.varlong();
-    const delta = cursor.varint();
-    if (gapsAllowed ? delta <= lastDelta : delta !== index) throw malformed(index, `has offset delta ${delta}`);
-    lastDelta = delta;
-    const keyLength = cursor.varint();
-    if (keyLength >= 0) cursor.position += keyLength;
-    else if (keyLength === -1) {
-      if (nullKeyIndex === -1) nullKeyIndex = index;
-    } else throw malformed(index, `has a key of length ${keyLength}`);
-    const valueLength = cursor.varint();
-    if (valueLength >= 0) cursor.position += valueLength;
-    else if (valueLength !== -1) throw malformed(index, `has a value of length ${valueLength}`);
-    const headers = cursor.varint();
-    if (headers !== 0) skipHeaders(cursor, headers, index);
-    if (cursor.position !== recordEnd) throw malformed(index, `ends at ${cursor.position} instead of ${recordEnd}`);
-    if (index === 0 || timestamp > maxTimestamp) {
-      maxTimestamp = timestamp;
-      maxTimestampOffsetDelta = delta;
-    }
-    if (timestamp !== -1 && (minTimestamp === -1 || timestamp < minTimestamp)) minTimestamp = timestamp;
-  }
-  if (cursor.position !== end) {
-    throw new RecordsError('invalid', `${end - cursor.position} bytes left over after ${count} records`);
-  }
-  return {
-    count,
-    maxTimestamp,
-    maxTimestampOffsetDelta,
-    minTimestamp,
-    nullKeyIndex,
-    uncompressedBytes: end - start,
-    largestRecordBytes,
-    lastDelta,
+/** Inspects one batch after the other. For a batch without compression, it allocates nothing. */
+export class RecordsInspector {
+  readonly #cursor = new VarintCursor(NO_BYTES, 0, 0);
+  readonly #summary = {
+    count: 0,
+    maxTimestamp: -1,
+    maxTimestampOffsetDelta: -1,
+    minTimestamp: -1,
+    nullKeyIndex: -1,
+    uncompressedBytes: 0,
+    largestRecordBytes: 0,
   };
+
+  /** See {@link inspectDecompressed}. The result is valid until the next call. */
+  inspect(buffer: Buffer, at: number, options: InspectOptions, uncompressed?: Buffer): RecordsSummary {
+    const gapsAllowed = options.gapsAllowed === true;
+    const count = header.recordsCount(buffer, at);
+    const lastOffsetDelta = header.lastOffsetDelta(buffer, at);
+    if (count < 0 || lastOffsetDelta < 0) {
+      throw new RecordsError('invalid', `record batch with ${count} records and last offset delta ${lastOffsetDelta}`);
+    }
+    const end = at + header.sizeBytes(buffer, at);
+    let lastDelta: number;
+    if (header.compression(buffer, at) === header.Compression.None)
+      lastDelta = this.#walk(buffer, at, gapsAllowed, buffer, at + header.HEADER_BYTES, end);
+    else lastDelta = this.#walkCompressed(buffer, at, options, uncompressed);
+    if (lastDelta > lastOffsetDelta || (!gapsAllowed && lastDelta !== lastOffsetDelta)) {
+      throw new RecordsError(
+        'invalid',
+        `last offset delta is ${lastOffsetDelta}, but that of the last record is ${lastDelta}`,
+      );
+    }
+    return this.#summary;
+  }
+
+  #walkCompressed(buffer: Buffer, at: number, options: InspectOptions, uncompressed: Buffer | undefined): number {
+    const { uncompressedBytesMax, gapsAllowed = false, isStrict } = options;
+    const walk = (records: Buffer): number => this.#walk(buffer, at, gapsAllowed, records, 0, records.length);
+    if (uncompressed !== undefined) return walk(uncompressed);
+    const compressed = buffer.subarray(at + header.HEADER_BYTES, at + header.sizeBytes(buffer, at));
+    return withDecompressed(header.compression(buffer, at), compressed, uncompressedBytesMax, walk, isStrict);
+  }
+
+  /** Checks the records of the batch at `at`, which fill [start, end) of `records`. Returns the last offset delta. */
+  #walk(batch: Buffer, at: number, gapsAllowed: boolean, records: Buffer, start: number, end: number): number {
+    const cursor = this.#cursor;
+    cursor.bytes = records;
+    cursor.position = start;
+    cursor.end = end;
+    const count = header.recordsCount(batch, at);
+    const baseTimestamp = header.baseTimestamp(batch, at);
+    let maxTimestamp = -1;
+    let maxTimestampOffsetDelta = -1;
+    let minTimestamp = -1;
+    let nullKeyIndex = -1;
+    let largestRecordBytes = 0;
+    let lastDelta = -1;
+    for (let index = 0; index < count; index++) {
+      const length = cursor.varint();
+      const recordEnd = cursor.position + length;
+      if (length < 0 || recordEnd > end) throw malformed(index, `has length ${length}`);
+      if (length > largestRecordBytes) largestRecordBytes = length;
+      cursor.position += 1;
+      const timestamp = baseTimestamp + cursor.varlong();
+      const delta = cursor.varint();
+      if (gapsAllowed ? delta <= lastDelta : delta !== index) throw malformed(index, `has offset delta ${delta}`);
+      lastDelta = delta;
+      const keyLength = cursor.varint();
+      if (keyLength >= 0) cursor.position += keyLength;
+      else if (keyLength === -1) {
+        if (nullKeyIndex === -1) nullKeyIndex = index;
+      } else throw malformed(index, `has a key of length ${keyLength}`);
+      const valueLength = cursor.varint();
+      if (valueLength >= 0) cursor.position += valueLength;
+      else if (valueLength !== -1) throw malformed(index, `has a value of length ${valueLength}`);
+      const headers = cursor.varint();
+      if (headers !== 0) skipHeaders(cursor, headers, index);
+      if (cursor.position !== recordEnd) throw malformed(index, `ends at ${cursor.position} instead of ${recordEnd}`);
+      if (index === 0 || timestamp > maxTimestamp) {
+        maxTimestamp = timestamp;
+        maxTimestampOffsetDelta = delta;
+      }
+      if (timestamp !== -1 && (minTimestamp === -1 || timestamp < minTimestamp)) minTimestamp = timestamp;
+    }
+    if (cursor.position !== end) {
+      throw new RecordsError('invalid', `${end - cursor.position} bytes left over after ${count} records`);
+    }
+    cursor.bytes = NO_BYTES;
+    const summary = this.#summary;
+    summary.count = count;
+    summary.maxTimestamp = maxTimestamp;
+    summary.maxTimestampOffsetDelta = maxTimestampOffsetDelta;
+    summary.minTimestamp = minTimestamp;
+    summary.nullKeyIndex = nullKeyIndex;
+    summary.uncompressedBytes = end - start;
+    summary.largestRecordBytes = largestRecordBytes;
+    return lastDelta;
+  }
 }
 
 function skipHeaders(cursor: VarintCursor, count: number, index: number): void {

@@ -5,8 +5,8 @@ import { RecordsError } from './records-error.ts';
  * is checked against `end`. Throws RecordsError('invalid').
  */
 export class VarintCursor {
-  readonly bytes: Buffer;
-  readonly end: number;
+  bytes: Buffer;
+  end: number;
   position: number;
 
   constructor(bytes: Buffer, position: number, end: number) {

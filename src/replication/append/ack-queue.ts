@@ -1,92 +1,61 @@
-import { assert } from '../../base/index.ts';
 import type { Index } from '../../raft/index.ts';
-
-interface Waiter {
-  readonly index: Index;
-  readonly deadlineMs: number;
-  readonly settle: (outcome: AckOutcome) => void;
-}
-
-/** Result of a wait for an acknowledgement. */
-export type AckOutcome = 'reached' | 'timed-out' | 'failed';
+import type { PendingAppend } from './pending-append.ts';
 
 /**
- * Producers that wait until an index is written or committed, ordered by index. Appends arrive in that order, so adding
- * needs no search. Bounded by the requests in flight, which the connection layer limits.
+ * Batches that wait until their index is written or committed, as a list in the order of these indexes. Appends arrive in
+ * that order, so adding needs no search. Bounded by the requests in flight, which the connection layer limits.
  */
 export class AckQueue {
-  #waiters: Waiter[] = [];
-  #head = 0;
+  size = 0;
+  #first: PendingAppend | undefined;
+  #last: PendingAppend | undefined;
 
-  get size(): number {
-    return this.#waiters.length - this.#head;
-  }
-
-  /** Calls `settle` once. `deadlineMs` is on the monotonic clock. */
-  add(index: Index, deadlineMs: number, settle: (outcome: AckOutcome) => void): void {
-    const last = this.#waiters.at(-1);
-    if (last === undefined || last.index <= index) {
-      this.#waiters.push({ index, deadlineMs, settle });
+  add(batch: PendingAppend): void {
+    this.size++;
+    if (this.#last !== undefined && this.#last.awaitedIndex > batch.awaitedIndex) {
+      this.#insert(batch);
       return;
     }
-    // A duplicate waits for the index of the original batch, which belongs further ahead in the queue.
-    let place = this.#waiters.length;
-    while (place > this.#head && this.#waiters[place - 1]!.index > index) place--;
-    this.#waiters.splice(place, 0, { index, deadlineMs, settle });
+    if (this.#last === undefined) this.#first = batch;
+    else this.#last.next = batch;
+    this.#last = batch;
   }
 
-  /** Settles the waiters for `index` or less as reached. */
-  reach(index: Index): void {
-    while (this.#head < this.#waiters.length && this.#waiters[this.#head]!.index <= index) {
-      const waiter = this.#waiters[this.#head]!;
-      this.#head++;
-      waiter.settle('reached');
-    }
-    this.#shrink();
+  /** A duplicate waits for the index of the original batch, which belongs further ahead. */
+  #insert(batch: PendingAppend): void {
+    let before: PendingAppend | undefined;
+    let after = this.#first!;
+    for (; after.awaitedIndex <= batch.awaitedIndex; after = after.next!) before = after;
+    batch.next = after;
+    if (before === undefined) this.#first = batch;
+    else before.next = batch;
   }
 
-  /** Fails the waiters for indexes above `index`. */
-  failAfter(index: Index): void {
-    const all = this.#waiters.splice(this.#head);
-    this.#waiters = [];
-    this.#head = 0;
-    for (const waiter of all) {
-      if (waiter.index > index) waiter.settle('failed');
-      else this.#waiters.push(waiter);
-    }
+  /** Removes and returns the first batch if it waits for `index` or less. */
+  takeUpTo(index: Index): PendingAppend | undefined {
+    const batch = this.#first;
+    if (batch === undefined || batch.awaitedIndex > index) return undefined;
+    this.#first = batch.next;
+    if (batch === this.#last) this.#last = undefined;
+    batch.next = undefined;
+    this.size--;
+    return batch;
   }
 
-  /** Fails the waiters for `index` or less. */
-  failUpTo(index: Index): void {
-    while (this.#head < this.#waiters.length && this.#waiters[this.#head]!.index <= index) {
-      const waiter = this.#waiters[this.#head]!;
-      this.#head++;
-      waiter.settle('failed');
+  /** Removes and returns the batches that `isTaken` accepts, in order. */
+  takeAll(isTaken: (batch: PendingAppend) => boolean): readonly PendingAppend[] {
+    const taken: PendingAppend[] = [];
+    let batch = this.#first;
+    this.#first = undefined;
+    this.#last = undefined;
+    this.size = 0;
+    while (batch !== undefined) {
+      const { next } = batch;
+      batch.next = undefined;
+      if (isTaken(batch)) taken.push(batch);
+      else this.add(batch);
+      batch = next;
     }
-    this.#shrink();
-  }
-
-  /** Settles the waiters whose deadline has passed. Their entries may still be written or committed later. */
-  expire(nowMs: number): void {
-    if (this.size === 0) return;
-    const all = this.#waiters.splice(this.#head);
-    this.#waiters = [];
-    this.#head = 0;
-    for (const waiter of all) {
-      if (waiter.deadlineMs <= nowMs) waiter.settle('timed-out');
-      else this.#waiters.push(waiter);
-    }
-    assert(this.#head === 0, 'an expired queue starts at its head');
-  }
-
-  #shrink(): void {
-    if (this.#head === 0) return;
-    if (this.#head === this.#waiters.length) {
-      this.#waiters = [];
-      this.#head = 0;
-    } else if (this.#head > 1024) {
-      this.#waiters.splice(0, this.#head);
-      this.#head = 0;
-    }
+    return taken;
   }
 }

@@ -1,4 +1,4 @@
-import { type BatchCheck, type CheckedBatch, type CheckTerms, checkBatch } from '../../codecs/index.ts';
+import { type BatchCheck, BatchChecker, type CheckedBatch, type CheckTerms } from '../../codecs/index.ts';
 import type { Offset, PartitionLog, TimestampMs } from '../../log/index.ts';
 import {
   batchHeader,
@@ -18,6 +18,9 @@ import { faultyRecords, hasFaultyRecord } from './record-faults.ts';
 import type { TransactionGuards } from './transaction-guards.ts';
 
 const decompression = { uncompressedBytesMax: UNCOMPRESSED_BYTES_MAX, isStrict: true };
+/** Keeps nothing between two calls. */
+const checker = new BatchChecker();
+const AS_IT_IS: AppendVerdict = { kind: 'accepted', recompressed: undefined, appendTimeMs: -1 };
 /** The first Produce version that supports zstd (KIP-110). */
 const ZSTD_VERSION_MIN = 7;
 
@@ -44,9 +47,9 @@ export function validateAppend(
   gaps?: FirstGaps,
 ): AppendVerdict {
   // A copy of another log has the producers and transactions that were valid there.
-  if (options.baseOffset !== undefined) return accept(records, -1);
+  if (options.baseOffset !== undefined) return AS_IT_IS;
   if (options.origin === 'coordinator') {
-    return checkCoordinatorProducer(records, options, log, guards) ?? accept(records, -1);
+    return checkCoordinatorProducer(records, options, log, guards) ?? AS_IT_IS;
   }
   const early = checkFraming(records, options, settings);
   if (early !== undefined) return early;
@@ -80,11 +83,12 @@ export function validateAppend(
   // Last, so that the repetition of a stored batch is confirmed even if its schema has been deleted since.
   const invalid = options.recordsVerdict?.refusal;
   if (invalid !== undefined) return refuse(invalid.errorCode, invalid.errorMessage, invalid.recordErrors);
-  return checkSize(check.sizeBytes, settings) ?? finish(check.bytes ?? records, check, settings, nowMs);
+  return checkSize(check.sizeBytes, settings) ?? finish(records, check, settings, nowMs);
 }
 
 /** How the records of a client's batch are checked for a topic, whose `compression.type` may ask for another codec. */
 export function checkTerms(batch: Buffer, settings: PartitionSettings): CheckTerms {
+  if (settings.compressionType === 'producer') return decompression;
   const codec = codecs[settings.compressionType];
   if (codec === undefined || codec === batchHeader.compression(batch, 0)) return decompression;
   return { ...decompression, recompression: { codec, sizeBytesMax: settings.maxMessageBytes } };
@@ -93,7 +97,7 @@ export function checkTerms(batch: Buffer, settings: PartitionSettings): CheckTer
 /** Repeats an earlier check if the topic's settings have changed since, in a way that changes its result. */
 function currentCheck(batch: Buffer, earlier: BatchCheck | undefined, settings: PartitionSettings): BatchCheck {
   const terms = checkTerms(batch, settings);
-  if (earlier === undefined) return checkBatch(batch, terms);
+  if (earlier === undefined) return checker.check(batch, terms);
   if ('fault' in earlier) return earlier;
   const { recompression } = terms;
   const isCurrent =
@@ -101,7 +105,7 @@ function currentCheck(batch: Buffer, earlier: BatchCheck | undefined, settings: 
       ? earlier.codec === batchHeader.compression(batch, 0)
       : earlier.codec === recompression.codec &&
         (earlier.bytes !== undefined || earlier.sizeBytes > recompression.sizeBytesMax);
-  return isCurrent ? earlier : checkBatch(batch, terms);
+  return isCurrent ? earlier : checker.check(batch, terms);
 }
 
 /** Checks that there is exactly one whole batch, of a supported format, codec and size, with a valid checksum. */
@@ -183,16 +187,13 @@ function checkClientHeader(records: Buffer, { guard }: AppendOptions): AppendVer
   return undefined;
 }
 
-function accept(batch: Buffer, appendTimeMs: TimestampMs): AppendVerdict {
-  return { kind: 'accepted', batch, appendTimeMs };
-}
-
 function finish(
-  records: Buffer,
-  { summary }: CheckedBatch,
+  original: Buffer,
+  { summary, bytes: recompressed }: CheckedBatch,
   settings: PartitionSettings,
   nowMs: TimestampMs,
 ): AppendVerdict {
+  const records = recompressed ?? original;
   const logAppendTime = settings.timestampType === 'LogAppendTime';
   const appendTimeMs = logAppendTime ? nowMs : -1;
   // Only compaction may set a horizon: with one that has passed, its first pass would remove the tombstones.
@@ -201,7 +202,7 @@ function finish(
   else if (batchHeader.isLogAppendTime(records, 0) || batchHeader.maxTimestamp(records, 0) !== summary.maxTimestamp) {
     batchHeader.setMaxTimestamp(records, 0, summary.maxTimestamp, false);
   }
-  return accept(records, appendTimeMs);
+  return logAppendTime || recompressed !== undefined ? { kind: 'accepted', recompressed, appendTimeMs } : AS_IT_IS;
 }
 
 /** Sets base offset and leader epoch, which the checksum does not cover. Returns the last offset of the batch. */

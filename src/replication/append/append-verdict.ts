@@ -16,8 +16,8 @@ export type AppendVerdict =
     }
   | {
       readonly kind: 'accepted';
-      /** The batch as it will be stored, except for base offset and leader epoch. */
-      readonly batch: Buffer;
+      /** Stored in place of the batch, if the topic has another codec. */
+      readonly recompressed: Buffer | undefined;
       readonly appendTimeMs: TimestampMs;
     };
 

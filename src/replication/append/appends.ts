@@ -1,21 +1,22 @@
-import { type Clock, NO_ITEMS, type TransferableBuffer } from '../../base/index.ts';
+import type { Clock, HistogramCounts, SharedBuffer } from '../../base/index.ts';
 import { REPLACING } from '../../config/index.ts';
 import type { Offset } from '../../log/index.ts';
 import { batchHeader, ErrorCode } from '../../protocol/index.ts';
 import type { Index } from '../../raft/index.ts';
-import type { EntryListener, StateListener } from '../group/group-types.ts';
+import type { EntryListener, GroupContext, StateListener } from '../group/group-types.ts';
 import type { RaftGroup } from '../group/raft-group.ts';
 import type { IsrListener, ReplicaSet } from '../members/replica-set.ts';
+import type { StepTime } from '../step-time.ts';
 import type { AppendOptions, AppendResult, GuardedProducer, Partition, TransactionGuard } from '../types.ts';
 import { stamp, validateAppend } from './append-validation.ts';
-import { refused } from './append-verdict.ts';
+import { type AppendVerdict, refused } from './append-verdict.ts';
 import { FirstGaps } from './first-gaps.ts';
 import { isOwnMarker, linkVerdict, markerVerdict } from './link-checks.ts';
 import { isBelowCeiling } from './offset-ceiling.ts';
-import { ProducerWaits, type WaitEnd } from './producer-waits.ts';
+import { Moment, type PendingAppend, PromisedAppend } from './pending-append.ts';
+import { ProducerWaits, type WaitEnd, type WaitOwner } from './producer-waits.ts';
 import { SyncDeadline } from './sync-deadline.ts';
 import { TransactionGuards } from './transaction-guards.ts';
-import { UncommittedBytes } from './uncommitted-bytes.ts';
 
 /**
  * When leadership is lost, producers wait this long for the next leader to commit their records, and get an error then.
@@ -25,6 +26,12 @@ import { UncommittedBytes } from './uncommitted-bytes.ts';
 const LOST_LEADER_WAIT_MS = 500;
 /** The initial log of a group has term 1. */
 const FIRST_LEADER_TERM = 2;
+/**
+ * A group accepts no more records if it has this many uncommitted bytes and has committed nothing for this long,
+ * because all groups share the memory.
+ */
+const STALLED_BYTES = 16 << 20;
+const STALLED_AFTER_MS = 500;
 
 const NOT_LEADER: WaitEnd = {
   errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER,
@@ -65,33 +72,36 @@ function noRoom(nodes: readonly number[]): WaitEnd {
 }
 
 /**
- * Appends record batches to a partition: `append` validates a batch and proposes it to the Raft group. The events of
+ * Appends record batches to a partition: `submit` validates a batch and proposes it to the Raft group. The events of
  * the group then acknowledge it: when this node has written it (acks=1), or when it is committed and on as many
  * replicas as min.insync.replicas requires (acks=all).
  */
-export class Appends implements EntryListener, StateListener, IsrListener {
+export class Appends implements EntryListener, StateListener, IsrListener, WaitOwner {
   /** The partition is a link's mirror, and will accept producers soon. */
   isPromoting = false;
   readonly #group: RaftGroup;
   readonly #replicas: ReplicaSet;
   readonly #clock: Clock;
+  readonly #stepTime: StepTime;
   readonly #partition: Pick<Partition, 'settings'>;
   readonly #waits: ProducerWaits;
-  readonly #uncommitted: UncommittedBytes;
   readonly #guards: TransactionGuards;
   #gaps: FirstGaps | undefined;
   /** Created with the first cached batch of a term. */
   #syncDeadline: SyncDeadline | undefined;
+  #commitTimes: HistogramCounts | undefined;
   #lostLeadershipMs = 0;
+  /** The first append since the last commit. */
+  #waitingSince: Moment | undefined;
   #closedWith: WaitEnd | undefined;
 
-  constructor(group: RaftGroup, replicas: ReplicaSet, clock: Clock, partition: Pick<Partition, 'settings'>) {
+  constructor(group: RaftGroup, replicas: ReplicaSet, context: GroupContext, partition: Pick<Partition, 'settings'>) {
     this.#group = group;
     this.#replicas = replicas;
-    this.#clock = clock;
+    this.#clock = context.clock;
+    this.#stepTime = context.stepTime;
     this.#partition = partition;
-    this.#waits = new ProducerWaits(group.log.durableIndex);
-    this.#uncommitted = new UncommittedBytes(clock);
+    this.#waits = new ProducerWaits(this, group.log.durableIndex);
     this.#guards = new TransactionGuards(group);
   }
 
@@ -101,67 +111,140 @@ export class Appends implements EntryListener, StateListener, IsrListener {
   }
   /** Bytes of proposed records that are not committed. */
   get uncommittedBytes(): number {
-    return this.#uncommitted.sizeBytes;
+    return this.#group.isLeader ? this.#group.log.uncommittedBytes : 0;
   }
 
-  /** See Partition.append. */
-  append(records: Buffer, options: AppendOptions, memory?: TransferableBuffer): Promise<AppendResult> {
-    const refusal = this.#refusal(options);
-    if (refusal !== undefined) return Promise.resolve(this.#refused(refusal));
-    const group = this.#group;
-    const { log } = group;
-    group.writeAppended();
-    const ofCopy = this.#verdictOfCopy(records, options);
-    if (ofCopy === 'needless') {
-      // A batch of this transaction may still wait for its verification when the topic becomes writable.
-      this.#guards.onMarker(batchHeader.exactProducerId(records, 0), batchHeader.producerEpoch(records, 0));
-      // A leader that was deposed may not know that the topic has become writable.
-      return this.#ifStillLeader(this.#appended(-1, -1, -1));
+  /** See Partition.submit. */
+  submit(records: Buffer, options: AppendOptions, pending: PendingAppend, memory: SharedBuffer | undefined): void {
+    const now = this.#read(options.moment ?? new Moment());
+    pending.options = options;
+    pending.since = now;
+    if (this.#group.isLeader) this.#group.writeAppended();
+    const refusal = this.#refusal(options, now) ?? this.#refusalOfCopy(records, options);
+    if (refusal === 'needless') this.#skipMarker(records, pending);
+    else if (refusal !== undefined) pending.settle(this.#refused(refusal));
+    else {
+      const { settings } = this.#partition;
+      const { log } = this.#group;
+      const verdict = validateAppend(records, options, settings, log, now.wallMs, this.#guards, this.#gapsOfTerm());
+      if (verdict.kind === 'refused') this.#refuseInvalid(verdict, pending);
+      else if (verdict.kind === 'duplicate') this.#repeat(verdict, batchHeader.isControl(records, 0), pending);
+      else {
+        pending.logAppendTimeMs = verdict.appendTimeMs;
+        const failure = this.#propose(verdict.recompressed ?? records, options, pending, memory);
+        if (failure !== undefined) pending.settle(this.#refused(failure));
+      }
     }
-    if (ofCopy !== undefined) return Promise.resolve(this.#refused(ofCopy));
-    if (options.baseOffset !== undefined && options.copiedTo !== log.logEndOffset)
-      return Promise.resolve(this.#refused(OTHER_END));
+  }
 
-    const { settings } = this.#partition;
-    const nowMs = this.#clock.wallMs();
-    const verdict = validateAppend(records, options, settings, log, nowMs, this.#guards, this.#gapsOfTerm());
-    if (verdict.kind === 'refused') {
-      const result = { logStartOffset: log.logStartOffset, ...verdict.result };
-      // Producers take a gap for lost records, but the log of a deposed leader only lacks what its successor has
-      // stored.
-      const isGap = result.errorCode === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER && this.#isReplicated;
-      return isGap ? this.#ifStillLeader(result) : Promise.resolve(result);
+  #read(moment: Moment): Moment {
+    if (!moment.isRead) {
+      moment.isRead = true;
+      moment.wallMs = this.#clock.wallMs();
+      moment.monotonicMs = this.#clock.monotonicMs();
+      moment.isAnyDiskFull = this.#replicas.isAnyDiskFull;
     }
-    if (verdict.kind === 'duplicate') {
-      const { lastIndex, baseOffset, lastOffset, appendTimeMs } = verdict;
-      // The original may have reached the last replica while no producer waited, and a quiesced group reports no
-      // further progress.
-      if (options.acks === -1) this.#acknowledgeProgress();
-      const repeated = this.#acknowledge(options, lastIndex, baseOffset, lastOffset, appendTimeMs);
-      if (!this.#isReplicated || !batchHeader.isControl(records, 0)) return repeated;
-      // Markers have no sequence, so a deposed leader that has missed a transaction can mistake its marker for a
-      // duplicate of the previous one. Leadership is therefore confirmed before the answer.
-      return repeated.then((result) => (result.errorCode === ErrorCode.NONE ? this.#ifStillLeader(result) : result));
-    }
-    const { batch } = verdict;
-    const full = this.#replicas.fullNodes(Math.max(this.#replicas.quorum, options.acks === -1 ? this.#minInSync : 0));
+    return moment;
+  }
+
+  /** Appends a valid batch, or returns why it cannot. */
+  #propose(
+    batch: Buffer,
+    options: AppendOptions,
+    pending: PendingAppend,
+    memory: SharedBuffer | undefined,
+  ): WaitEnd | undefined {
+    const group = this.#group;
+    const { logEndOffset } = group.log;
+    const now = pending.since!;
+    const full = now.isAnyDiskFull ? this.#fullNodes(options) : undefined;
     // Markers are small, and consumers wait for them.
-    if (full !== undefined && !batchHeader.isControl(batch, 0)) return Promise.resolve(this.#refused(noRoom(full)));
-    const baseOffset = options.baseOffset ?? log.logEndOffset;
-    if (baseOffset < log.logEndOffset) return Promise.resolve(this.#refused(OFFSET_TAKEN));
+    if (full !== undefined && !batchHeader.isControl(batch, 0)) return noRoom(full);
+    const baseOffset = options.baseOffset ?? logEndOffset;
+    if (baseOffset < logEndOffset) return OFFSET_TAKEN;
     const lastOffset = stamp(batch, baseOffset, group.term);
-    const isCacheable = options.origin === 'client' && this.#isCacheable(batch, lastOffset);
-    const placed = group.propose(batch, batch === records ? memory : undefined, isCacheable);
+    const isCacheable = options.origin === 'client' && this.#isCacheable(batch, lastOffset, now);
+    const index = group.propose(batch, memory, isCacheable, now);
     // Leadership is being transferred or is already lost: the client sends the batch to the next leader.
-    if (typeof placed === 'string') return Promise.resolve(this.#refused(NOT_LEADER));
-    this.#uncommitted.add(placed, batch.length);
+    if (typeof index === 'string') return NOT_LEADER;
     if (isCacheable) {
       this.#syncDeadline ??= new SyncDeadline();
-      this.#syncDeadline.add(placed, this.#clock.monotonicMs());
+      this.#syncDeadline.add(index, now.monotonicMs);
+      // A sole replica waits for `onCached`: until then, a failed write would take the batch.
+      if (options.acks === 1 && group.isCaching && this.#isReplicated) this.#waits.written(index);
     }
-    // A sole replica waits for `onCached`: until then, a failed write would take the batch.
-    if (options.acks === 1 && group.isCaching && this.#isReplicated) this.#waits.written(placed);
-    return this.#acknowledge(options, placed, baseOffset, lastOffset, verdict.appendTimeMs);
+    this.#await(pending, index, baseOffset, lastOffset);
+    return undefined;
+  }
+
+  #fullNodes({ acks }: AppendOptions): readonly number[] | undefined {
+    return this.#replicas.fullNodes(Math.max(this.#replicas.quorum, acks === -1 ? this.#minInSync : 0));
+  }
+
+  /** Answers a marker that a read-only copy does not need. */
+  #skipMarker(marker: Buffer, pending: PendingAppend): void {
+    // A batch of this transaction may still wait for its verification when the topic becomes writable.
+    this.#guards.onMarker(batchHeader.exactProducerId(marker, 0), batchHeader.producerEpoch(marker, 0));
+    const { logStartOffset } = this.#group.log;
+    // A leader that was deposed may not know that the topic has become writable.
+    void this.#settleIfStillLeader(pending, { ...refused(ErrorCode.NONE, ''), errorMessage: null, logStartOffset });
+  }
+
+  #refuseInvalid(verdict: AppendVerdict & { kind: 'refused' }, pending: PendingAppend): void {
+    const result = { logStartOffset: this.#group.log.logStartOffset, ...verdict.result };
+    // Producers take a gap for lost records, but the log of a deposed leader only lacks what its successor has stored.
+    const isGap = result.errorCode === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER && this.#isReplicated;
+    if (isGap) void this.#settleIfStillLeader(pending, result);
+    else pending.settle(result);
+  }
+
+  /** Answers a duplicate as its original. */
+  #repeat(original: AppendVerdict & { kind: 'duplicate' }, isMarker: boolean, pending: PendingAppend): void {
+    const { lastIndex, baseOffset, lastOffset, appendTimeMs } = original;
+    // The original may have reached the last replica while no producer waited, and a quiesced group reports no
+    // further progress.
+    if (pending.options!.acks === -1) this.#acknowledgeProgress();
+    // Markers have no sequence, so a deposed leader that has missed a transaction can mistake its marker for a
+    // duplicate of the previous one. Leadership is therefore confirmed before the answer.
+    const waiting = isMarker && this.#isReplicated ? this.#beforeConfirmation(pending) : pending;
+    waiting.logAppendTimeMs = appendTimeMs;
+    this.#await(waiting, lastIndex, baseOffset, lastOffset);
+  }
+
+  /** Returns what waits in place of `pending`. */
+  #beforeConfirmation(pending: PendingAppend): PendingAppend {
+    const first = Object.assign(new PromisedAppend(), { options: pending.options, since: pending.since });
+    void first.result.then((result) =>
+      result.errorCode === ErrorCode.NONE ? this.#settleIfStillLeader(pending, result) : pending.settle(result),
+    );
+    return first;
+  }
+
+  #await(pending: PendingAppend, index: Index, baseOffset: Offset, lastOffset: Offset): void {
+    const { acks } = pending.options!;
+    pending.baseOffset = baseOffset;
+    pending.lastOffset = lastOffset;
+    pending.awaitedIndex = index;
+    if (this.#waits.isReached(acks, index)) this.#succeed(pending);
+    else this.#waits.add(acks, pending);
+  }
+
+  #succeed(pending: PendingAppend): void {
+    pending.logStartOffset = this.#group.log.logStartOffset;
+    pending.onSettled();
+  }
+
+  onReached(pending: PendingAppend): void {
+    if (pending.options!.acks === -1) {
+      this.#commitTimes ??= this.#group.metrics.histogram('commit');
+      this.#commitTimes.observe(this.#stepTime.ms - pending.since!.monotonicMs);
+    }
+    this.#succeed(pending);
+  }
+
+  onWaitFailed(pending: PendingAppend, end: WaitEnd): void {
+    this.#group.metrics.commitFailures++;
+    pending.settle(this.#refused(pending.options!.origin === 'client' && this.#hidesDoubt(end) ? IN_DOUBT : end));
   }
 
   /** See Partition.guardTransaction. */
@@ -186,14 +269,14 @@ export class Appends implements EntryListener, StateListener, IsrListener {
     this.#waits.written(index);
   }
 
-  onCommitted(index: Index): void {
-    this.#uncommitted.committed(index);
+  onCommitted(): void {
+    this.#waitingSince = undefined;
     this.#acknowledgeProgress();
   }
 
   onCached(index: Index): void {
     this.#waits.written(index);
-    this.onCommitted(index);
+    this.onCommitted();
   }
 
   /** Only matters if min.insync.replicas is larger than the quorum. */
@@ -209,12 +292,12 @@ export class Appends implements EntryListener, StateListener, IsrListener {
     if (hasLostLeadership) this.#lostLeadershipMs = this.#clock.monotonicMs();
     this.#gaps = undefined;
     this.#syncDeadline = undefined;
-    this.#uncommitted.clear();
+    this.#waitingSince = undefined;
   }
 
   onTruncated(from: Index): void {
     this.#waits.failAfter(from - 1, NOT_LEADER);
-    this.#uncommitted.clear();
+    this.#waitingSince = undefined;
   }
 
   onReplaced(): void {
@@ -224,7 +307,7 @@ export class Appends implements EntryListener, StateListener, IsrListener {
 
   onFailed(): void {
     this.#waits.failAfter(this.#group.log.lastIndex, NOT_STORED);
-    this.#uncommitted.clear();
+    this.#waitingSince = undefined;
   }
 
   /** Acknowledges the records that are committed and on as many replicas as min.insync.replicas requires. */
@@ -255,15 +338,15 @@ export class Appends implements EntryListener, StateListener, IsrListener {
   }
 
   get #isReplicated(): boolean {
-    return this.#replicas.voters.length > 1;
+    return this.#replicas.voterCount > 1;
   }
 
-  #isCacheable(batch: Buffer, lastOffset: Offset): boolean {
+  #isCacheable(batch: Buffer, lastOffset: Offset, now: Moment): boolean {
     const { writeCaching } = this.#partition.settings;
+    if (writeCaching === undefined) return false;
     const { log, commitIndex } = this.#group;
-    if (writeCaching === undefined || batchHeader.isTransactional(batch, 0) || !isBelowCeiling(log, lastOffset))
-      return false;
-    return this.#syncDeadline?.isOverdue(commitIndex, writeCaching.flushMs, this.#clock.monotonicMs()) !== true;
+    if (batchHeader.isTransactional(batch, 0) || !isBelowCeiling(log, lastOffset)) return false;
+    return this.#syncDeadline?.isOverdue(commitIndex, writeCaching.flushMs, now.monotonicMs) !== true;
   }
 
   /** Undefined if no other node can have led the partition. */
@@ -271,6 +354,12 @@ export class Appends implements EntryListener, StateListener, IsrListener {
     if (this.#group.term <= FIRST_LEADER_TERM || !this.#isReplicated) return undefined;
     this.#gaps ??= new FirstGaps();
     return this.#gaps;
+  }
+
+  /** For a batch of a copier, or for a partition that is a copy. */
+  #refusalOfCopy(records: Buffer, options: AppendOptions): WaitEnd | 'needless' | undefined {
+    const isAtOtherEnd = options.baseOffset !== undefined && options.copiedTo !== this.#group.log.logEndOffset;
+    return this.#verdictOfCopy(records, options) ?? (isAtOtherEnd ? OTHER_END : undefined);
   }
 
   /** Undefined unless the partition is a read-only copy that does not take the batch. */
@@ -283,7 +372,7 @@ export class Appends implements EntryListener, StateListener, IsrListener {
     return isCopy && isOwnMarker(records, options) ? markerVerdict(records, log) : undefined;
   }
 
-  #refusal({ acks, origin }: AppendOptions): WaitEnd | undefined {
+  #refusal({ acks, origin }: AppendOptions, now: Moment): WaitEnd | undefined {
     if (this.#closedWith !== undefined) return this.#closedWith;
     const { log, failure: groupFailure, isLeader } = this.#group;
     const failure = log.failure ?? groupFailure;
@@ -294,14 +383,13 @@ export class Appends implements EntryListener, StateListener, IsrListener {
       if (isRestoring) return RESTORING;
       if (remoteSource !== '') return READ_ONLY;
     }
-    const { isr } = this.#replicas;
     if (acks === -1 && !this.#replicas.hasInSync(this.#minInSync)) {
       return {
         errorCode: ErrorCode.NOT_ENOUGH_REPLICAS,
-        errorMessage: `${isr.length} replicas are in sync, and acks=all needs ${this.#minInSync} (a majority, or min.insync.replicas); try again when more are`,
+        errorMessage: `${this.#replicas.isr.length} replicas are in sync, and acks=all needs ${this.#minInSync} (a majority, or min.insync.replicas); try again when more are`,
       };
     }
-    if (this.#isReplicated && this.#uncommitted.lacksQuorum) {
+    if (this.#isReplicated && this.#isStalled(now)) {
       return {
         errorCode: ErrorCode.NOT_ENOUGH_REPLICAS,
         errorMessage:
@@ -311,9 +399,15 @@ export class Appends implements EntryListener, StateListener, IsrListener {
     return undefined;
   }
 
-  /** Returns `result` when a majority has confirmed that this node leads. */
-  async #ifStillLeader(result: AppendResult): Promise<AppendResult> {
-    return (await this.#group.confirmLeadership()) ? result : this.#refused(NOT_LEADER);
+  #isStalled(now: Moment): boolean {
+    const { uncommittedBytes } = this.#group.log;
+    if (uncommittedBytes === 0 || this.#waitingSince === undefined) this.#waitingSince = now;
+    return uncommittedBytes >= STALLED_BYTES && now.monotonicMs - this.#waitingSince.monotonicMs > STALLED_AFTER_MS;
+  }
+
+  /** Settles `pending` with `result` when a majority has confirmed that this node leads. */
+  async #settleIfStillLeader(pending: PendingAppend, result: AppendResult): Promise<void> {
+    pending.settle((await this.#group.confirmLeadership()) ? result : this.#refused(NOT_LEADER));
   }
 
   /** Result for a producer whose records were rejected or not acknowledged. */
@@ -324,48 +418,8 @@ export class Appends implements EntryListener, StateListener, IsrListener {
     return { logStartOffset, ...refused(errorCode, errorMessage) };
   }
 
-  #acknowledge(
-    options: AppendOptions,
-    index: Index,
-    baseOffset: Offset,
-    lastOffset: Offset,
-    logAppendTimeMs: number,
-  ): Promise<AppendResult> {
-    const { acks, timeoutMs } = options;
-    if (this.#waits.isReached(acks, index))
-      return Promise.resolve(this.#appended(baseOffset, lastOffset, logAppendTimeMs));
-    const startedMs = this.#clock.monotonicMs();
-    return new Promise((resolve) => {
-      this.#waits.add(acks, index, startedMs + timeoutMs, (outcome) => {
-        const { metrics } = this.#group;
-        if (outcome === 'reached') {
-          if (acks === -1) metrics.observe('commit', this.#clock.monotonicMs() - startedMs);
-          resolve(this.#appended(baseOffset, lastOffset, logAppendTimeMs));
-          return;
-        }
-        metrics.commitFailures++;
-        const end = this.#waits.endOf(outcome, timeoutMs);
-        resolve(this.#refused(options.origin === 'client' && this.#hidesDoubt(end) ? IN_DOUBT : end));
-      });
-    });
-  }
-
   /** Whether clients take the error of a wait for "not stored", although another replica may commit the records. */
   #hidesDoubt(end: WaitEnd): boolean {
     return end === NOT_LEADER || (this.#isReplicated && (end === NOT_STORED || end === this.#closedWith));
-  }
-
-  #appended(baseOffset: Offset, lastOffset: Offset, logAppendTimeMs: number): AppendResult {
-    const { logStartOffset } = this.#group.log;
-    const errorCode = ErrorCode.NONE;
-    return {
-      errorCode,
-      errorMessage: null,
-      baseOffset,
-      lastOffset,
-      logAppendTimeMs,
-      logStartOffset,
-      recordErrors: NO_ITEMS,
-    };
   }
 }

@@ -14,7 +14,7 @@ export class CommitInterest {
   readonly #context: GroupContext;
   /** A recovery commits a transaction only if the surviving replica knew that the decision was committed. */
   readonly #isInternal: boolean;
-  #readMs = Number.NEGATIVE_INFINITY;
+  #readMs: number | undefined;
   /** The last entry that takes effect only when it is committed, such as a membership change. */
   #urgentIndex: Index = 0;
 
@@ -35,7 +35,11 @@ export class CommitInterest {
   mark(response: AppendResponseMessage, commitIndex: Index, isWatched: boolean): AppendResponseMessage {
     const { clock, settings } = this.#context;
     if (response.reject || isWatched || this.#isInternal || this.#urgentIndex > commitIndex) return response;
-    if (settings.heartbeatIntervalMs > DELAY_MS_MAX || clock.monotonicMs() < this.#readMs + READER_MS) return response;
-    return { ...response, commitMayWait: true };
+    if (settings.heartbeatIntervalMs > DELAY_MS_MAX) return response;
+    if (this.#readMs !== undefined && clock.monotonicMs() < this.#readMs + READER_MS) return response;
+    if (response.toReplica !== undefined) return { ...response, commitMayWait: true };
+    // A spread that adds a property takes several times as long.
+    const { type, from, to, term, index, reject, hintIndex, hintTerm } = response;
+    return { type, from, to, term, index, reject, hintIndex, hintTerm, commitMayWait: true };
   }
 }

@@ -40,8 +40,12 @@ export class DiskPressure {
     return node === this.#options.nodeId ? this.#options.space.isAtReserve : this.#isPeerFull(node);
   }
 
+  get isAnyFull(): boolean {
+    return this.#options.space.isAtReserve || this.isAnyPeerFull;
+  }
+
   get isAnyPeerFull(): boolean {
-    return [...this.#fullUntilMs.keys()].some((peer) => this.#isPeerFull(peer));
+    return this.#fullUntilMs.size > 0 && [...this.#fullUntilMs.keys()].some((peer) => this.#isPeerFull(peer));
   }
 
   /** Whether the node has no room for records of the topic. */

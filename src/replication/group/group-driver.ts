@@ -1,6 +1,7 @@
-import { assert } from '../../base/index.ts';
+import { assert, type SharedBuffer } from '../../base/index.ts';
 import type { LogError, LogProgress, PartitionLog } from '../../log/index.ts';
 import {
+  type AppendMessage,
   type AppendWork,
   decodeConfChange,
   type Entry,
@@ -8,10 +9,12 @@ import {
   type NodeId,
   type RaftNode,
   type Ready,
+  type RefusalReason,
   type Snapshot,
   type SnapshotMessage,
   type Term,
 } from '../../raft/index.ts';
+import type { Moment } from '../append/pending-append.ts';
 import { GroupGate } from '../flow/group-gate.ts';
 import { SnapshotInstaller } from '../snapshots/snapshot-installer.ts';
 import type { ReceivedSnapshot, SnapshotGroup, SnapshotSource } from '../snapshots/snapshot-types.ts';
@@ -74,7 +77,8 @@ export class GroupDriver implements LogProgress, StorageOwner, WritesOwner {
   #node: RaftNode;
   #failure: LogError | undefined;
   #closed = false;
-  #term: Term;
+  /** The buffer of the entries that the Raft node has just received. */
+  #received: SharedBuffer | undefined;
 
   constructor(options: GroupOptions, group: DrivenGroup) {
     const { log, context, metrics } = options;
@@ -83,18 +87,17 @@ export class GroupDriver implements LogProgress, StorageOwner, WritesOwner {
     this.#context = context;
     this.#owner = options.owner;
     this.#snapshots = options.snapshots;
-    this.#times = new GroupTimes(metrics, context.clock);
+    this.#times = new GroupTimes(metrics, context.stepTime);
     this.followerChecks = new FollowerChecks(log, context);
-    this.memory = new GroupMemory(context.pool, log);
-    this.writes = new LogWrites(log, this.memory, metrics, this, context.limits);
+    this.memory = new GroupMemory(log);
+    this.writes = new LogWrites(log, metrics, this);
     const { followerChecks, memory } = this;
     this.#sender = new GroupSender(options, { group, followerChecks, memory, commitInterest: group.commitInterest });
     this.#gate = new GroupGate(context.flow, log, this);
     this.#node = this.#openNode();
     // After the node is opened, which commits the log of a sole voter.
     this.position = new CommitPosition(log, this.#times, group.events);
-    this.#term = this.#node.term;
-    this.#termAtOpen = this.#term;
+    this.#termAtOpen = this.#node.term;
     this.#failure = log.failure;
     // The node may have voted or acknowledged entries because of data that is lost now.
     if (this.#failure !== undefined) this.#node.onStorageFailed();
@@ -121,16 +124,36 @@ export class GroupDriver implements LogProgress, StorageOwner, WritesOwner {
     return this.#node.role === 'leader' && this.takesPart;
   }
 
-  noteProposed(index: Index, sizeBytes: number): void {
-    this.#times.proposed(index);
-    this.#loader?.noteProposed(sizeBytes, this.#node.membership.learners.length);
+  /** See RaftGroup.propose. The log gets the batch first, so the Raft node has nothing to hand out for it. */
+  propose(batch: Buffer, memory: SharedBuffer | undefined, isCacheable: boolean, now: Moment): Index | RefusalReason {
+    const node = this.#node;
+    const refusal = node.refusal(batch.length);
+    if (refusal !== undefined) return refusal;
+    const entry = this.writes.propose(batch, memory, isCacheable && node.cachesNext, now.wallMs);
+    node.proposeStored(entry, isCacheable);
+    this.#times.proposed(entry.index, now);
+    this.#loader?.noteProposed(batch.length, node.membership.learners.length);
+    if (isCacheable || node.hasPeers) this.#context.scheduler.schedule(this.#group);
+    else this.noteQuiescence();
+    return entry.index;
+  }
+
+  /**
+   * Starts the write of received entries, in this turn of the event loop. The Raft node needs their bytes no longer than
+   * that: it can lead only when they are durable, and reads them from the log then.
+   */
+  writeReceived({ from, entries }: AppendMessage, memory: SharedBuffer | undefined): void {
+    this.#received = memory;
+    this.pump();
+    this.#received = undefined;
+    this.#keepBudget(from, entries);
   }
 
   /**
    * Holds the leader's budget for received entries until they are durable. With write caching, it is held only while
    * memory is full.
    */
-  noteReceived(leader: NodeId, entries: readonly Entry[]): void {
+  #keepBudget(leader: NodeId, entries: readonly Entry[]): void {
     const { transport } = this.#context;
     const work = this.writes.newest;
     if (transport === undefined || work === undefined || (work.mayWait && !this.#log.isMemoryFull)) return;
@@ -167,7 +190,7 @@ export class GroupDriver implements LogProgress, StorageOwner, WritesOwner {
     this.checks.endAll();
     this.#gate.close();
     this.#countMemory();
-    this.memory.received.detach();
+    this.#releaseReads();
   }
 
   // --- output of the Raft node ---
@@ -177,22 +200,31 @@ export class GroupDriver implements LogProgress, StorageOwner, WritesOwner {
     this.#group.isScheduled = false;
     if (this.#closed) return;
     const node = this.#node;
-    if (node.term !== this.#term) {
-      this.#term = node.term;
-      this.memory.detach();
-    }
-    for (let rounds = 0; node === this.#node && node.hasReady(); rounds++) {
-      assert(rounds < READY_ROUNDS_MAX, 'a group comes to rest');
-      const ready = node.ready();
-      this.memory.whileSending(() => this.#handle(ready));
-    }
-    this.#gate.onSent();
+    node.skipApplying();
+    if (node.hasReady()) this.#handleAll(node);
     this.#noteCommit();
-    if (this.isLeader) this.position.cacheTo(this.#node.cachedIndex);
+    const { isLeader } = this;
+    if (isLeader) this.position.cacheTo(this.#node.cachedIndex);
     this.noteQuiescence();
-    this.#log.peerNextIndex = this.isLeader ? peerNextIndex(this.#node, this.#log) : 0;
+    this.#log.peerNextIndex = isLeader && this.#node.hasPeers ? peerNextIndex(this.#node, this.#log) : 0;
     this.#countMemory();
     this.#group.events.progress();
+  }
+
+  #handleAll(node: RaftNode): void {
+    for (let rounds = 0; rounds === 0 || (node === this.#node && node.hasReady()); rounds++) {
+      assert(rounds < READY_ROUNDS_MAX, 'a group comes to rest');
+      const ready = node.ready();
+      const reads = this.memory.takeReads();
+      this.#handle(ready);
+      for (const release of reads) release();
+    }
+    this.#gate.onSent();
+  }
+
+  /** For a Raft node that sends nothing any more. */
+  #releaseReads(): void {
+    for (const release of this.memory.takeReads()) release();
   }
 
   #countMemory(): void {
@@ -213,9 +245,14 @@ export class GroupDriver implements LogProgress, StorageOwner, WritesOwner {
   }
 
   #write(work: AppendWork): void {
-    if (this.#failure !== undefined || this.#installer?.intercept(work) === true) return;
+    if (this.#failure !== undefined) return;
+    if (this.#installer?.intercept(work) === true) {
+      // The work waits for the snapshot.
+      this.#received?.abandon();
+      return;
+    }
     assert(work.snapshot === undefined, 'the core installs only what was received');
-    this.writes.add(work);
+    this.writes.add(work, this.#received);
     this.#completeWorks();
   }
 
@@ -257,7 +294,6 @@ export class GroupDriver implements LogProgress, StorageOwner, WritesOwner {
     this.#group.isLeading = ready.role === 'leader';
     this.#group.restMs = this.#group.paceMs;
     this.#times.roleChanged(ready, term, this.#node.isSoleVoter);
-    this.memory.detach();
     if (ready.role === 'leader' && !this.#node.isSoleVoter)
       this.#context.logger.info({ event: 'became leader', ...this.#subject(), term }, 'became leader of a partition');
     this.#group.events.role(this.isLeader);
@@ -281,9 +317,10 @@ export class GroupDriver implements LogProgress, StorageOwner, WritesOwner {
     this.#group.events.written(index);
   }
 
-  onDurable(): void {
+  onDurable(index: Index, term: Term): void {
     if (!this.takesPart) return;
     this.#completeWorks();
+    if (this.writes.takeProposed()) this.#node.onStored(index, term);
     this.pump();
   }
 
@@ -292,13 +329,11 @@ export class GroupDriver implements LogProgress, StorageOwner, WritesOwner {
       const work = this.writes.takeDurable();
       if (work === undefined) return;
       this.#node.onAppended(work);
-      this.memory.received.durable(this.#node.durableIndex);
     }
   }
 
   /** A snapshot has replaced the log. `works` are the writes that waited for it. */
   #replaced(works: readonly AppendWork[]): void {
-    this.memory.detach();
     this.writes.restart();
     this.position.onReplaced();
     for (const work of works) this.#write(work);
@@ -316,8 +351,9 @@ export class GroupDriver implements LogProgress, StorageOwner, WritesOwner {
     this.#group.metrics.storageFailures++;
     this.writes.clear();
     this.#installer?.cancel();
-    this.memory.abandon();
     this.#node.onStorageFailed();
+    this.#releaseReads();
+    this.#gate.onSent();
     this.#group.events.failed(error);
     this.pump();
     if (error.reason === 'disk-full') this.#resumeLater();

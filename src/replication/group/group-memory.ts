@@ -1,8 +1,7 @@
-import type { BufferPool } from '../../base/index.ts';
+import { NO_ITEMS } from '../../base/index.ts';
 import type { EntriesRead, PartitionLog } from '../../log/index.ts';
 import type { Entry } from '../../raft/index.ts';
-import { BatchMemory } from './batch-memory.ts';
-import { ReceivedMemory } from './received-memory.ts';
+import { readsLater } from '../../transport/index.ts';
 
 /** Entries read from the log. Their memory is released when the last message that contains them was sent. */
 class LoadedEntries {
@@ -24,30 +23,22 @@ class LoadedEntries {
   }
 }
 
-/** Tracks who uses the memory of a group's entries, and so when it can be reused. */
+/**
+ * Keeps the bytes of entries that a leader sends. Its own proposals need no hold before that: the Raft node has them only
+ * until they are durable, and the log evicts nothing before.
+ */
 export class GroupMemory {
-  readonly received: ReceivedMemory;
-  readonly #pool: BufferPool;
   readonly #log: PartitionLog;
-  /** Created when needed: only leaders with peers have it. */
-  #proposed: BatchMemory | undefined;
   /**
    * Release functions for entries in the log's memory that the Raft node has read: they may be in messages that it has
    * not handed out yet.
    */
-  #readReleases: (() => void)[] = [];
+  #readReleases: readonly (() => void)[] = NO_ITEMS;
   /** Old entries that were read for a peer and are being sent. */
   #loaded: LoadedEntries | undefined;
 
-  constructor(pool: BufferPool, log: PartitionLog) {
-    this.#pool = pool;
-    this.received = new ReceivedMemory(pool);
+  constructor(log: PartitionLog) {
     this.#log = log;
-  }
-
-  get proposed(): BatchMemory {
-    this.#proposed ??= new BatchMemory(this.#pool);
-    return this.#proposed;
   }
 
   /**
@@ -55,14 +46,8 @@ export class GroupMemory {
    * needed.
    */
   hold(entries: readonly Entry[]): (() => void) | undefined {
-    if (entries === this.#loaded?.entries) return this.#loaded.hold();
-    const proposed = this.#proposed?.retain(entries);
-    const stored = this.#log.hold(entries);
-    if (proposed === undefined || stored === undefined) return proposed ?? stored;
-    return () => {
-      proposed();
-      stored();
-    };
+    if (!entries.some(readsLater)) return undefined;
+    return entries === this.#loaded?.entries ? this.#loaded.hold() : this.#log.hold(entries.filter(readsLater));
   }
 
   /**
@@ -70,19 +55,14 @@ export class GroupMemory {
    */
   holdRead(entries: readonly Entry[]): void {
     const release = this.#log.hold(entries);
-    if (release !== undefined) this.#readReleases.push(release);
+    if (release !== undefined) this.#readReleases = [...this.#readReleases, release];
   }
 
-  /** Runs `send`, which sends all messages of the Raft node, then releases the entries that it had read before. */
-  whileSending(send: () => void): void {
+  /** Returns the functions to call once all messages that the Raft node has made so far are sent or dropped. */
+  takeReads(): readonly (() => void)[] {
     const releases = this.#readReleases;
-    if (releases.length === 0) {
-      send();
-      return;
-    }
-    this.#readReleases = [];
-    send();
-    for (const release of releases) release();
+    this.#readReleases = NO_ITEMS;
+    return releases;
   }
 
   /**
@@ -96,17 +76,5 @@ export class GroupMemory {
     send();
     this.#loaded = undefined;
     release?.();
-  }
-
-  /** Leaves the memory in use to the garbage collector: the Raft node may use entries for longer than the log does. */
-  detach(): void {
-    this.#proposed?.detach();
-    this.received.detach();
-  }
-
-  /** As `detach`, but for a Raft node that failed: it may never finish with the entries that it has read. */
-  abandon(): void {
-    this.detach();
-    this.#readReleases = [];
   }
 }

@@ -1,40 +1,44 @@
-import type { Clock } from '../../base/index.ts';
+import type { HistogramCounts } from '../../base/index.ts';
 import { type Index, NO_NODE, type Ready, type Term } from '../../raft/index.ts';
+import type { Moment } from '../append/pending-append.ts';
 import type { GroupMetrics } from '../metrics.ts';
+import type { StepTime } from '../step-time.ts';
 
 /** Measures and counts the elections and commits of a group. */
 export class GroupTimes {
   readonly #metrics: GroupMetrics;
-  readonly #clock: Clock;
+  readonly #time: StepTime;
   /** The proposal whose replication is being timed, one at a time (0: none), and when it was made. */
   #timedIndex: Index = 0;
-  #timedSinceMs = 0;
+  #timedSince: Moment | undefined;
+  #replicationTimes: HistogramCounts | undefined;
   /** This node has started an election, and knows of no leader since. */
   #isElecting = false;
   /** The newest term in which this node led. */
   #ledTerm: Term = 0;
 
-  constructor(metrics: GroupMetrics, clock: Clock) {
+  constructor(metrics: GroupMetrics, time: StepTime) {
     this.#metrics = metrics;
-    this.#clock = clock;
+    this.#time = time;
   }
 
-  proposed(index: Index): void {
+  proposed(index: Index, now: Moment): void {
     this.#metrics.entriesAppended++;
     if (this.#timedIndex > 0) return;
     this.#timedIndex = index;
-    this.#timedSinceMs = this.#clock.monotonicMs();
+    this.#timedSince = now;
   }
 
   committed(index: Index, entries: number): void {
     this.#metrics.entriesCommitted += entries;
     if (this.#timedIndex === 0 || this.#timedIndex > index) return;
-    this.#metrics.observe('replication', this.#clock.monotonicMs() - this.#timedSinceMs);
+    this.#replicationTimes ??= this.#metrics.histogram('replication');
+    this.#replicationTimes.observe(this.#time.ms - this.#timedSince!.monotonicMs);
     this.#timedIndex = 0;
   }
 
   roleChanged({ role, leader }: Ready, term: Term, isAlone: boolean): void {
-    const nowMs = this.#clock.monotonicMs();
+    const nowMs = this.#time.ms;
     const counts = this.#metrics;
     this.#timedIndex = 0;
     if (role === 'pre-candidate' || role === 'candidate') {

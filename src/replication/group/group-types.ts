@@ -1,4 +1,4 @@
-import type { BufferPool, Clock, Limits, Logger, Random } from '../../base/index.ts';
+import type { Clock, Limits, Logger, Random } from '../../base/index.ts';
 import type { LogError, PartitionLog } from '../../log/index.ts';
 import type { Index, NodeId, RaftNodeFactory } from '../../raft/index.ts';
 import type { GroupId, Transport } from '../../transport/index.ts';
@@ -6,8 +6,10 @@ import type { NodeFlow } from '../flow/node-flow.ts';
 import type { HealthSampler } from '../health/health-sampler.ts';
 import type { GroupMetrics, ReplicationMetrics } from '../metrics.ts';
 import type { MoveThrottle } from '../move-throttle.ts';
+import type { DueListeners } from '../partition-listeners.ts';
 import type { ReplicationSettings } from '../settings.ts';
 import type { SnapshotSource } from '../snapshots/snapshot-types.ts';
+import type { StepTime } from '../step-time.ts';
 import type { DiskPressure } from './disk-pressure.ts';
 import type { HeartbeatPace } from './heartbeat-pace.ts';
 import type { NodeScheduler } from './node-scheduler.ts';
@@ -37,7 +39,8 @@ export interface GroupContext {
   readonly catchingUpMs: Map<NodeId, number>;
   readonly flow: NodeFlow;
   readonly moves: MoveThrottle;
-  readonly pool: BufferPool;
+  readonly dueListeners: DueListeners;
+  readonly stepTime: StepTime;
   readonly metrics: ReplicationMetrics;
   readonly limits: Limits;
 }

@@ -2,14 +2,9 @@ import type { Clock, Limits } from '../../base/index.ts';
 import { type Message, MessageType } from '../../raft/index.ts';
 import type { GroupId } from '../../transport/index.ts';
 
-interface Held {
-  readonly message: Message;
-  readonly release: (() => void) | undefined;
-}
-
 interface HeldGroup {
   readonly untilMs: number;
-  readonly messages: Held[];
+  readonly messages: Message[];
   sizeBytes: number;
 }
 
@@ -34,8 +29,8 @@ export class HeldMessages {
     this.#clock = clock;
   }
 
-  /** Returns false if there is no room: the caller drops the message. */
-  hold({ topicId, partition }: GroupId, message: Message, release: (() => void) | undefined): boolean {
+  /** Keeps a copy of the message. Returns false if there is no room: the caller drops the message. */
+  hold({ topicId, partition }: GroupId, message: Message): boolean {
     this.#expire();
     const key = `${topicId}-${partition}`;
     let group = this.#groups.get(key);
@@ -49,21 +44,19 @@ export class HeldMessages {
       return false;
     if (this.#sizeBytes + sizeBytes > BYTES_MAX) return false;
     this.#sizeBytes += sizeBytes;
-    group.messages.push({ message, release });
+    group.messages.push(withOwnBytes(message));
     group.sizeBytes += sizeBytes;
     return true;
   }
 
   /** Removes and returns the messages of a group that has been opened, in order. */
-  take({ topicId, partition }: GroupId): readonly Held[] {
+  take({ topicId, partition }: GroupId): readonly Message[] {
     const key = `${topicId}-${partition}`;
     const group = this.#groups.get(key);
     if (group === undefined) return [];
     this.#groups.delete(key);
     this.#sizeBytes -= group.sizeBytes;
-    if (group.untilMs > this.#clock.monotonicMs()) return group.messages;
-    drop(group);
-    return [];
+    return group.untilMs > this.#clock.monotonicMs() ? group.messages : [];
   }
 
   /** Drops expired messages. The map keeps the order of insertion, so the groups that expire first come first. */
@@ -73,13 +66,16 @@ export class HeldMessages {
       if (group.untilMs > nowMs) return;
       this.#groups.delete(key);
       this.#sizeBytes -= group.sizeBytes;
-      drop(group);
     }
   }
 }
 
-function drop(group: HeldGroup): void {
-  for (const { release } of group.messages) release?.();
+/** The bytes of a received message share their buffer with the messages of other groups. */
+function withOwnBytes(message: Message): Message {
+  if (message.type === MessageType.Snapshot)
+    return { ...message, snapshot: { ...message.snapshot, data: Buffer.from(message.snapshot.data) } };
+  if (message.type !== MessageType.Append) return message;
+  return { ...message, entries: message.entries.map((entry) => ({ ...entry, data: Buffer.from(entry.data) })) };
 }
 
 function payloadBytes(message: Message): number {

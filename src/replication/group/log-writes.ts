@@ -1,15 +1,14 @@
-import type { Limits } from '../../base/index.ts';
-import type { PartitionLog } from '../../log/index.ts';
+import type { SharedBuffer } from '../../base/index.ts';
+import type { PartitionLog, TimestampMs } from '../../log/index.ts';
 import type { AppendWork, Entry, HardState, Index } from '../../raft/index.ts';
 import type { GroupMetrics } from '../metrics.ts';
-import type { KeptBatch } from './batch-memory.ts';
-import type { GroupMemory } from './group-memory.ts';
 
 interface PendingWork {
   readonly work: AppendWork;
   /** The number of the log's append that makes the work durable. */
   readonly appendNumber: number;
   onEnded: (() => void) | undefined;
+  next: PendingWork | undefined;
 }
 
 export interface WritesOwner {
@@ -17,58 +16,60 @@ export interface WritesOwner {
   onTruncating(from: Index): void;
 }
 
-/** Never written to. */
-const NO_WORKS: PendingWork[] = [];
-
 /**
  * Writes what the Raft node hands out: appends the entries that the log does not have yet, and returns each work, in
  * order, when it is durable. Bounded by the unwritten entries that the log may hold.
  */
 export class LogWrites {
   readonly #log: PartitionLog;
-  readonly #limits: Limits;
-  readonly #memory: GroupMemory;
   readonly #metrics: GroupMetrics;
   readonly #owner: WritesOwner;
-  #works = NO_WORKS;
-  #head = 0;
+  #oldest: PendingWork | undefined;
+  #newest: PendingWork | undefined;
   /** The number of the newest append to the log. */
   #lastAppend: number;
+  /** The number of the append of the newest proposal, until it is durable; else 0. */
+  #proposedAppend = 0;
 
-  constructor(log: PartitionLog, memory: GroupMemory, metrics: GroupMetrics, owner: WritesOwner, limits: Limits) {
-    this.#limits = limits;
+  constructor(log: PartitionLog, metrics: GroupMetrics, owner: WritesOwner) {
     this.#log = log;
-    this.#memory = memory;
     this.#metrics = metrics;
     this.#owner = owner;
     this.#lastAppend = log.durableAppend;
   }
 
-  /**
-   * Appends a proposal before the Raft node hands it out, so that it is in the log when the call returns. `kept`: the
-   * memory that contains it; undefined if the log copies it.
-   */
-  propose(entry: Entry, kept: KeptBatch | undefined, mayWait = false): void {
-    const options = { owned: kept !== undefined, onReleased: kept?.onReleased, mayWait };
-    this.#lastAppend = this.#log.append([entry], this.#commitHint(), options);
+  /** Appends a batch of this leader, which is in no work. See RaftLogStorage.propose. */
+  propose(batch: Buffer, memory: SharedBuffer | undefined, mayWait: boolean, nowMs: TimestampMs): Entry {
+    const entry = this.#log.propose(batch, memory, mayWait, nowMs);
+    this.#lastAppend = this.#log.lastAppend;
+    this.#proposedAppend = this.#lastAppend;
+    return entry;
   }
 
-  add(work: AppendWork): void {
+  /** Called when more of the log is durable. Returns whether that may concern proposals. */
+  takeProposed(): boolean {
+    if (this.#proposedAppend === 0) return false;
+    if (this.#proposedAppend <= this.#log.durableAppend) this.#proposedAppend = 0;
+    return true;
+  }
+
+  /** `memory`: the buffer that has the work's entries, if they have just been received. */
+  add(work: AppendWork, memory: SharedBuffer | undefined): void {
     if (!work.mayWait) this.#log.flushCached();
-    const pending = { work, appendNumber: this.#append(work), onEnded: undefined };
-    // Usually it is the only one, and `push` would make room for 16 more.
-    if (this.#works.length === 0) this.#works = [pending];
-    else this.#works.push(pending);
+    const pending = { work, appendNumber: this.#append(work, memory), onEnded: undefined, next: undefined };
+    if (this.#newest === undefined) this.#oldest = pending;
+    else this.#newest.next = pending;
+    this.#newest = pending;
   }
 
   /** Undefined if all works are durable. */
   get newest(): AppendWork | undefined {
-    return this.#works.at(-1)?.work;
+    return this.#newest?.work;
   }
 
   /** Calls `onEnded` when the newest work is durable or dropped. */
   afterNewest(onEnded: () => void): void {
-    const pending = this.#works.at(-1)!;
+    const pending = this.#newest!;
     // If the newest work has a callback, it is an earlier message's: this message has added nothing to wait for.
     if (pending.onEnded === undefined) pending.onEnded = onEnded;
     else onEnded();
@@ -76,24 +77,20 @@ export class LogWrites {
 
   /** Removes and returns the next work if it is durable; undefined otherwise. */
   takeDurable(): AppendWork | undefined {
-    const pending = this.#works[this.#head];
+    const pending = this.#oldest;
     if (pending === undefined || pending.appendNumber > this.#log.durableAppend) return undefined;
-    this.#head++;
-    if (this.#head === this.#works.length) this.clear();
-    // Under steady load the list is never empty, and finished works would keep their entries in memory.
-    else if (this.#head * 2 >= this.#works.length) {
-      this.#works = this.#works.slice(this.#head);
-      this.#head = 0;
-    }
+    this.#oldest = pending.next;
+    if (pending === this.#newest) this.#newest = undefined;
     pending.onEnded?.();
     return pending.work;
   }
 
-  /** Drops all works: nobody waits for them any more. */
+  /** Drops all works and proposals: nobody waits for them any more. */
   clear(): void {
-    for (let at = this.#head; at < this.#works.length; at++) this.#works[at]!.onEnded?.();
-    this.#works = NO_WORKS;
-    this.#head = 0;
+    for (let pending = this.#oldest; pending !== undefined; pending = pending.next) pending.onEnded?.();
+    this.#oldest = undefined;
+    this.#newest = undefined;
+    this.#proposedAppend = 0;
   }
 
   /** For a group that is closed with all its entries in the log: writes them, then removes `HardState.isCaching`. */
@@ -108,28 +105,26 @@ export class LogWrites {
   }
 
   /**
-   * Appends the entries that the log does not have yet: proposals of this node are already there. Returns the number of
-   * the append to wait for.
+   * Appends the entries that the log does not have yet. Returns the number of the append to wait for.
    */
-  #append({ entries, hardState, mayWait }: AppendWork): number {
+  #append({ entries, hardState, mayWait }: AppendWork, memory: SharedBuffer | undefined): number {
     const log = this.#log;
     let known = 0;
-    const last = entries.at(-1);
-    if (last !== undefined && last.index <= log.lastIndex && log.termAt(last.index) === last.term)
-      known = entries.length;
-    while (known < entries.length && log.termAt(entries[known]!.index) === entries[known]!.term) known++;
+    const { lastIndex } = log;
+    for (; known < entries.length; known++) {
+      const { index, term } = entries[known]!;
+      if (index > lastIndex || log.termAt(index) !== term) break;
+    }
     // A commit index alone is not written, because others would wait for that write: a later append includes it.
     if (known === entries.length && !this.#changesMoreThanCommit(hardState)) return this.#lastAppend;
     const added = known === 0 ? entries : entries.slice(known);
     const first = added[0]?.index ?? 0;
     if (first > 0 && first <= log.lastIndex) {
       this.#metrics.truncations++;
-      this.#memory.detach();
       this.#owner.onTruncating(first);
     }
     this.#metrics.entriesAppended += added.length;
-    const options = this.#memory.received.takeOwnership(added);
-    this.#lastAppend = log.append(added, hardState, mayWait ? { ...options, mayWait } : options);
+    this.#lastAppend = log.append(added, hardState, { memory, mayWait });
     return this.#lastAppend;
   }
 
@@ -137,16 +132,5 @@ export class LogWrites {
     if (hardState === undefined) return false;
     const { term, vote, isCaching } = this.#log.hardState;
     return hardState.term !== term || hardState.vote !== vote || hardState.isCaching !== isCaching;
-  }
-
-  /**
-   * From time to time, the commit index to store with an append: after a restart, the node then knows at once which
-   * records it can serve.
-   */
-  #commitHint(): HardState | undefined {
-    const { hardState, commitIndex } = this.#log;
-    return commitIndex - hardState.commit < this.#limits.commitHintEntries
-      ? undefined
-      : { ...hardState, commit: commitIndex };
   }
 }

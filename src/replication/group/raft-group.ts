@@ -1,8 +1,8 @@
-import { assert, type TransferableBuffer } from '../../base/index.ts';
+import type { SharedBuffer } from '../../base/index.ts';
 import type { LogError, PartitionLog } from '../../log/index.ts';
 import {
   type ConfChange,
-  EntryKind,
+  type EntryKind,
   type Index,
   type MembershipConfig,
   type Message,
@@ -16,9 +16,9 @@ import {
   type Term,
 } from '../../raft/index.ts';
 import type { GroupId } from '../../transport/index.ts';
+import type { Moment } from '../append/pending-append.ts';
 import type { GroupMetrics } from '../metrics.ts';
 import type { ReceivedSnapshot, SnapshotSource } from '../snapshots/snapshot-types.ts';
-import { takeOwnership } from './batch-memory.ts';
 import { CommitInterest } from './commit-interest.ts';
 import { GroupDriver } from './group-driver.ts';
 import { GroupEvents } from './group-events.ts';
@@ -46,8 +46,6 @@ export class RaftGroup {
   readonly #context: GroupContext;
   readonly #snapshots: SnapshotSource | undefined;
   readonly #driver: GroupDriver;
-  /** Copies proposals: messages to peers use them for longer than the request lasts. */
-  #copies = false;
 
   /**
    * The log is open and durable. The caller adds the group to the scheduler, and lets it campaign if this node is the
@@ -117,11 +115,6 @@ export class RaftGroup {
 
   // --- calls of the partition and the replica manager ---
 
-  /** Copies proposals from now on: the group has peers, or will have some. */
-  expectPeers(): void {
-    this.#copies = true;
-  }
-
   /** Writes what the Raft node has appended to the log. Must be called before a batch is validated against the log. */
   writeAppended(): void {
     if (this.log.lastIndex !== this.#node.lastIndex) this.pump();
@@ -129,24 +122,10 @@ export class RaftGroup {
 
   /**
    * Appends a batch with its final offsets and epoch; `writeAppended` must be called first. Returns the index, or the
-   * reason for a refusal. The caller may reuse the bytes when the batch is durable, or at once if the group has peers,
-   * unless `memory` was taken over. `isCacheable`: see `RaftNode.propose`.
+   * reason for a refusal. For `memory`, see `AppendOptions` of the log; for `isCacheable`, `RaftNode.propose`.
    */
-  propose(batch: Buffer, memory?: TransferableBuffer, isCacheable = false): Index | RefusalReason {
-    const node = this.#node;
-    const index = node.lastIndex + 1;
-    const kept = this.#copies ? this.#driver.memory.proposed.keep(index, batch, memory) : takeOwnership(batch, memory);
-    const result = node.propose(kept?.bytes ?? batch, EntryKind.Data, isCacheable);
-    if (result.outcome !== 'appended') {
-      kept?.onReleased?.();
-      return result.reason;
-    }
-    assert(this.log.lastIndex + 1 === index && result.index === index, 'the log is settled before a batch is proposed');
-    const entry = { index, term: result.term, kind: EntryKind.Data, data: kept?.bytes ?? batch };
-    this.#driver.writes.propose(entry, kept, node.isCaching);
-    this.#driver.noteProposed(index, batch.length);
-    this.#schedule();
-    return index;
+  propose(batch: Buffer, memory: SharedBuffer | undefined, isCacheable: boolean, now: Moment): Index | RefusalReason {
+    return this.#driver.propose(batch, memory, isCacheable, now);
   }
 
   /** Appends an entry without records. Returns its index; undefined if this node cannot append to the log now. */
@@ -236,16 +215,14 @@ export class RaftGroup {
 
   // --- messages of peers ---
 
-  /** Handles a message from a peer. For `release`, see the transport's `MessageHandler`. */
-  step(received: Message, release: (() => void) | undefined): void {
+  /** Handles a message from a peer. For `memory`, see the transport's `MessageHandler`. */
+  step(received: Message, memory: SharedBuffer | undefined): void {
     const isAccepted = this.#driver.takesPart && this.#node.accepts(received);
     const message = isAccepted ? this.#driver.followerChecks.admit(received, this.#node) : undefined;
-    if (message === undefined) {
-      release?.();
-      return;
-    }
+    if (message === undefined) return;
     if (message.type === MessageType.Snapshot) {
-      // The message is used until the snapshot has been received, so its memory is left to the garbage collector.
+      // The message is used until the snapshot has been received.
+      memory?.abandon();
       this.#stepSnapshot(message);
       return;
     }
@@ -257,13 +234,10 @@ export class RaftGroup {
     if (isAppend && message.entries.length > 0) {
       this.metrics.lastHeartbeatMs = this.#context.clock.monotonicMs();
       this.commitInterest.noteEntries(message.entries);
-      // At once, so that the write starts in this turn of the event loop.
-      this.#driver.memory.received.whileAppending(message.entries, release, () => this.pump());
-      this.#driver.noteReceived(message.from, message.entries);
+      this.#driver.writeReceived(message, memory);
       return;
     }
     if (message.type === MessageType.Heartbeat) this.metrics.lastHeartbeatMs = this.#context.clock.monotonicMs();
-    release?.();
     this.#schedule();
   }
 

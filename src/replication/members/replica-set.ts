@@ -1,5 +1,5 @@
 import { keptItems, NO_ITEMS } from '../../base/index.ts';
-import type { Index, NodeId } from '../../raft/index.ts';
+import type { Index, MembershipConfig, NodeId } from '../../raft/index.ts';
 import { Health } from '../../transport/index.ts';
 import type { GroupContext, StateListener } from '../group/group-types.ts';
 import type { RaftGroup } from '../group/raft-group.ts';
@@ -36,8 +36,13 @@ export class ReplicaSet implements StateListener {
   readonly #replication: () => ReplicationSettings;
   #listeners: readonly IsrListener[] = NO_ITEMS;
   #target: MembershipTarget;
+  /** The membership that was found to be the target. Each periodic task of a busy partition asks. */
+  #wantedMembership: MembershipConfig | undefined;
   #voters: readonly NodeId[];
   #isr: readonly NodeId[];
+  /** Their lengths, which each append needs; the arrays would cost it two cache misses. */
+  #voterCount: number;
+  #isrCount: number;
   /** Undefined while this node does not lead. */
   #tracker: IsrTracker | undefined;
   /** Created with the first notice, which most groups never get. */
@@ -50,7 +55,8 @@ export class ReplicaSet implements StateListener {
     this.#target = options.target;
     this.#voters = this.#inOrder();
     this.#isr = this.#voters;
-    this.#expectPeers();
+    this.#voterCount = this.#voters.length;
+    this.#isrCount = this.#voterCount;
   }
 
   setListeners(listeners: readonly IsrListener[]): void {
@@ -69,11 +75,18 @@ export class ReplicaSet implements StateListener {
     return this.#target;
   }
   get quorum(): number {
-    return Math.floor(this.#voters.length / 2) + 1;
+    return (this.#voterCount >> 1) + 1;
+  }
+  get voterCount(): number {
+    return this.#voterCount;
   }
   /** Whether the members are those that the metadata wants. */
   get isAsWanted(): boolean {
-    return isReached(this.#group.membership, this.#target);
+    const { membership } = this.#group;
+    if (membership === this.#wantedMembership) return true;
+    if (!isReached(membership, this.#target)) return false;
+    this.#wantedMembership = membership;
+    return true;
   }
 
   /**
@@ -84,7 +97,7 @@ export class ReplicaSet implements StateListener {
    * Example: the metadata lists only A as in sync, and B has just voted for A. A accepts a write that needs two.
    */
   hasInSync(count: number): boolean {
-    if (this.#isr.length >= count) return true;
+    if (this.#isrCount >= count) return true;
     const ledMs = this.#context.clock.monotonicMs() - this.#group.metrics.leaderSinceMs;
     return count <= this.quorum && ledMs < INHERITED_ISR_MS;
   }
@@ -93,6 +106,7 @@ export class ReplicaSet implements StateListener {
   setTarget(target: MembershipTarget): boolean {
     const hasChanged = !isSame(target.voters, this.#target.voters) || target.epoch !== this.#target.epoch;
     this.#target = target;
+    this.#wantedMembership = undefined;
     this.onMembership();
     return hasChanged;
   }
@@ -124,7 +138,11 @@ export class ReplicaSet implements StateListener {
     const { nodeId, isGone } = this.#context;
     const preferred = this.#target.voters[0]!;
     if (!this.isAsWanted || (preferred !== nodeId && !isGone(preferred))) return false;
-    return this.#tracker?.lagging.every((id) => isGone(id) && !this.#isr.includes(id)) === true;
+    return this.#tracker !== undefined && (this.#tracker.isComplete || this.#areGivenUp(this.#tracker.lagging));
+  }
+
+  #areGivenUp(nodes: readonly NodeId[]): boolean {
+    return nodes.every((id) => this.#context.isGone(id) && !this.#isr.includes(id));
   }
 
   /** At the last check, all members had the whole log. Always true on a follower. */
@@ -161,6 +179,11 @@ export class ReplicaSet implements StateListener {
 
   get isOwnDiskFull(): boolean {
     return this.#isFull(this.#context.nodeId);
+  }
+
+  /** False if `fullNodes` is undefined for every partition. */
+  get isAnyDiskFull(): boolean {
+    return this.#context.disks.isAnyFull;
   }
 
   /** See DiskPressure.obstacles. */
@@ -291,16 +314,8 @@ export class ReplicaSet implements StateListener {
   onMembership(): void {
     const voters = this.#inOrder();
     if (!isSame(this.#voters, voters)) this.#voters = voters;
-    this.#expectPeers();
+    this.#voterCount = voters.length;
     this.#refreshIsr();
-  }
-
-  /** Prepares the group for other members than this node, if it has some or will have some. */
-  #expectPeers(): void {
-    const { voters, votersOutgoing, learners } = this.#group.membership;
-    const { target } = this;
-    const all = [voters, votersOutgoing, learners, target.voters, target.learners];
-    if (all.some((ids) => ids.some((id) => id !== this.#context.nodeId))) this.#group.expectPeers();
   }
 
   /** Voters in the order of the metadata, followed by those that will be removed. */
@@ -316,6 +331,7 @@ export class ReplicaSet implements StateListener {
     const isr = tracker === undefined ? this.#voters : keptItems(this.#voters, (id) => this.#isInSync(id, tracker));
     if (isSame(before, isr)) return;
     this.#isr = isr;
+    this.#isrCount = isr.length;
     const hasShrunk = tracker !== undefined && isr.length < before.length;
     if (tracker !== undefined && !isInherited) this.#report(before);
     for (const listener of this.#listeners) listener.onIsr(hasShrunk);

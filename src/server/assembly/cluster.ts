@@ -40,7 +40,6 @@ export async function joinCluster(
     clock: context.time.forStamps,
     random,
     logger: loggerOf('replication'),
-    buffers,
     isInternal: (topic) => topic === METADATA_TOPIC || coordinatorTopics.has(topic),
     metadataTopic: METADATA_TOPIC,
     settings: () => replicationSettings(config, limits),

@@ -18,6 +18,7 @@ import type {
   PartitionDirectory,
   PartitionSettings,
   PartitionStatus,
+  PendingAppend,
   TransactionGuard,
 } from '../../../src/replication/index.ts';
 import { recordsIn } from './batches.ts';
@@ -145,6 +146,11 @@ export class FakePartition implements Partition {
     };
     if (!this.holdAcks || options.acks === 0) return Promise.resolve(result);
     return new Promise((resolve) => this.#held.push(() => resolve(result)));
+  }
+
+  submit(records: Buffer, options: AppendOptions, pending: PendingAppend): void {
+    // The request's memory is reused.
+    void this.append(Buffer.from(records), options).then((result) => pending.settle(result));
   }
 
   guardTransaction(producer: GuardedProducer): TransactionGuard {

@@ -1,14 +1,16 @@
 import { type ClusterResult, makeClusterPlan, runCluster, SOUND_CLUSTER } from '../../../sim/cluster/index.ts';
-import { UnacknowledgedBatches } from '../../../src/broker/produce/unacknowledged-batches.ts';
+import type { SharedBuffer } from '../../../src/base/index.ts';
+import { RefusedBatches } from '../../../src/broker/produce/refused-batches.ts';
 import { MemberController } from '../../../src/cluster/controller/member-controller.ts';
 import { PartitionLoader } from '../../../src/coordinator/runtime/loader.ts';
 import { BatchCompactor, type CompactedBatch } from '../../../src/log/compaction/batch-compactor.ts';
 import { EntryLog } from '../../../src/log/entries/entry-log.ts';
 import { ProducerTable } from '../../../src/log/state/producer-table.ts';
+import { EntryMemory } from '../../../src/log/tail/entry-memory.ts';
 import { produceApi } from '../../../src/protocol/generated/produce.ts';
 import type { ProduceResponse, Writer } from '../../../src/protocol/index.ts';
 import { CoreRaftNode } from '../../../src/raft/node.ts';
-import { BatchMemory } from '../../../src/replication/group/batch-memory.ts';
+import type { PendingAppend } from '../../../src/replication/append/pending-append.ts';
 import { RaftPartition } from '../../../src/replication/raft-partition.ts';
 import { ReplicaManager } from '../../../src/replication/replica-manager.ts';
 import type { AppendOptions } from '../../../src/replication/types.ts';
@@ -21,10 +23,10 @@ import { transactionMutants } from './transaction-mutants.ts';
 
 /** Answers appends of one origin as soon as the leader alone has them. */
 function acksOne(origin: AppendOptions['origin']): () => void {
-  return patch(RaftPartition.prototype, 'append', ({ value: append }) => ({
-    value(this: RaftPartition, records: Buffer, options: AppendOptions) {
+  return patch(RaftPartition.prototype, 'submit', ({ value: submit }) => ({
+    value(this: RaftPartition, records: Buffer, options: AppendOptions, pending: PendingAppend, memory?: SharedBuffer) {
       const acks = options.origin === origin && options.acks === -1 ? 1 : options.acks;
-      return append.call(this, records, { ...options, acks });
+      submit.call(this, records, { ...options, acks }, pending, memory);
     },
   }));
 }
@@ -90,7 +92,7 @@ export const clusterMutants: readonly ClusterMutant[] = [
     seedsMax: 120,
     needs: ({ nodes }) => nodes.replicationFactor > 1,
     adapt: (plan) => ({ ...plan, load: { ...plan.load, pipeliningGapMs: 5 } }),
-    sabotage: () => patch(UnacknowledgedBatches.prototype, 'add', () => ({ value: () => undefined })),
+    sabotage: () => patch(RefusedBatches.prototype, 'note', () => ({ value: () => undefined })),
   },
   {
     name: 'ignore min.insync.replicas',
@@ -112,15 +114,25 @@ export const clusterMutants: readonly ClusterMutant[] = [
       patch(PartitionLoader.prototype, 'replay', () => ({ value: async () => ({ records: 0, sizeBytes: 0 }) })),
   },
   {
-    name: 'release the memory of a batch twice',
-    bug: 'followers receive other bytes, because the memory is used again too early',
+    name: 'keep a batch in a buffer without holding it',
+    bug: 'the log and the followers get other bytes, because the memory is used again too early',
     seedsMax: 20,
     sabotage: () =>
-      patch(BatchMemory.prototype, 'retain', ({ value: retain }) => ({
-        value(this: BatchMemory, entries: Parameters<BatchMemory['retain']>[0]) {
-          const release = retain.call(this, entries);
-          release?.();
-          return release;
+      patch(EntryMemory.prototype, 'keep', ({ value: keep }) => ({
+        value(this: EntryMemory, ...[entry, data, shared]: Parameters<EntryMemory['keep']>) {
+          keep.call(this, entry, data, shared && { bytes: shared.bytes, retain() {}, release() {}, abandon() {} });
+        },
+      })),
+  },
+  {
+    name: 'count a proposal as durable when the log takes it',
+    bug: 'a power failure loses acknowledged records',
+    seedsMax: 60,
+    sabotage: () =>
+      patch(CoreRaftNode.prototype, 'proposeStored', ({ value: propose }) => ({
+        value(this: CoreRaftNode, ...[entry, isCacheable]: Parameters<CoreRaftNode['proposeStored']>) {
+          propose.call(this, entry, isCacheable);
+          this.onStored(entry.index, entry.term);
         },
       })),
   },

@@ -1,0 +1,62 @@
+import { NO_ITEMS } from '../../base/index.ts';
+import type { Offset, TimestampMs } from '../../log/index.ts';
+import type { Index } from '../../raft/index.ts';
+import type { AppendOptions, AppendResult } from '../types.ts';
+
+/** One reading of clocks and disks, which the batches that are appended in the same step share. */
+export class Moment {
+  isRead = false;
+  // Without a first value, V8 keeps a reference to the number, and does not allocate it anew for each reader.
+  wallMs!: TimestampMs;
+  monotonicMs!: number;
+  isAnyDiskFull = false;
+}
+
+/**
+ * A batch from `Partition.submit` to its result. The same object waits in the partition's queue and carries the result,
+ * so that a batch needs no promise.
+ */
+export abstract class PendingAppend implements AppendResult {
+  errorCode = 0;
+  errorMessage: string | null = null;
+  baseOffset: Offset = -1;
+  lastOffset: Offset = -1;
+  logAppendTimeMs: TimestampMs = -1;
+  logStartOffset: Offset = -1;
+  recordErrors: AppendResult['recordErrors'] = NO_ITEMS;
+
+  // For the partition, while the batch waits.
+  awaitedIndex: Index = 0;
+  options: AppendOptions | undefined;
+  since: Moment | undefined;
+  next: PendingAppend | undefined;
+
+  /** Called once, when the result is complete. Runs within a step of Raft: it must neither throw nor use a partition. */
+  abstract onSettled(): void;
+
+  settle(result: AppendResult): void {
+    this.errorCode = result.errorCode;
+    this.errorMessage = result.errorMessage;
+    this.baseOffset = result.baseOffset;
+    this.lastOffset = result.lastOffset;
+    this.logAppendTimeMs = result.logAppendTimeMs;
+    this.logStartOffset = result.logStartOffset;
+    this.recordErrors = result.recordErrors;
+    this.onSettled();
+  }
+}
+
+/** For callers that append single batches. */
+export class PromisedAppend extends PendingAppend {
+  readonly #settled = Promise.withResolvers<AppendResult>();
+
+  get result(): Promise<AppendResult> {
+    return this.#settled.promise;
+  }
+
+  onSettled(): void {
+    const { errorCode, errorMessage, baseOffset, lastOffset, logAppendTimeMs, logStartOffset, recordErrors } = this;
+    const offsets = { baseOffset, lastOffset, logAppendTimeMs, logStartOffset };
+    this.#settled.resolve({ errorCode, errorMessage, ...offsets, recordErrors });
+  }
+}
