@@ -9,7 +9,7 @@ export const ENTRY_OVERHEAD_BYTES = 32;
 
 /** The size of an entry, as counted by all limits. */
 export function entrySizeBytes(entry: Entry): number {
-  return entry.data.length + ENTRY_OVERHEAD_BYTES;
+  return (entry.sizeBytes ?? entry.data.length) + ENTRY_OVERHEAD_BYTES;
 }
 
 /**

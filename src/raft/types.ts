@@ -41,6 +41,8 @@ export interface Entry {
   readonly term: Term;
   readonly kind: EntryKind;
   readonly data: Buffer;
+  /** The length of `data`, for an entry of `proposeStored`, whose storage may drop the bytes once they are durable. */
+  readonly sizeBytes?: number;
 }
 
 /**

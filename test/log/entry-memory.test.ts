@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { BufferPool, SharedBuffer } from '../../src/base/index.ts';
 import { EntryMemory } from '../../src/log/tail/entry-memory.ts';
-import { type EntryOwner, TailEntry } from '../../src/log/tail/tail-entry.ts';
+import { type EntryOwner, holdEntries, TailEntry } from '../../src/log/tail/tail-entry.ts';
 import { EntryKind } from '../../src/raft/index.ts';
 import { fc } from '../support/fast-check.ts';
 
@@ -51,6 +51,25 @@ test('small entries of quiet partitions do not keep the large requests in which 
   });
   for (const entry of quiet) assertIntact(entry, entry.data);
   for (const entry of quiet) entry.evict();
+  assert.equal(memory.heldBytes, 0);
+});
+
+test('a request of which little is kept does not wait behind many full ones', () => {
+  const { memory, request } = opened();
+  for (let count = 0; count < 1_000; count++) request([64_000]);
+  const full = memory.heldBytes;
+  for (let count = 0; count < 40; count++) request([100, 1_000_000])[1]!.evict();
+  assert.ok(memory.heldBytes - full < full / 4, `${memory.heldBytes - full} bytes are held beside ${full}`);
+});
+
+test('an entry that waits for a peer does not keep the rest of its request', () => {
+  const { memory, request } = opened();
+  const [sent, other] = request([70_000, 900_000]) as [TailEntry, TailEntry];
+  const release = holdEntries([sent])!;
+  for (const entry of [sent, other]) entry.evict();
+  assert.ok(memory.heldBytes < 100_000);
+  assertIntact(sent, sent.data);
+  release();
   assert.equal(memory.heldBytes, 0);
 });
 

@@ -1,11 +1,17 @@
 // A leader that gives its entries to the storage itself.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type Entry, EntryKind } from '../../src/raft/index.ts';
+import { type Entry, EntryKind, MessageType } from '../../src/raft/index.ts';
 import { appliedData, bytes, Cluster, type Member } from './cluster.ts';
 
 function store({ node, storage }: Member, text: string): Entry {
-  const entry = { index: node.lastIndex + 1, term: node.term, kind: EntryKind.Data, data: bytes(text) };
+  const entry = {
+    index: node.lastIndex + 1,
+    term: node.term,
+    kind: EntryKind.Data,
+    data: bytes(text),
+    sizeBytes: text.length,
+  };
   assert.equal(node.refusal(entry.data.length), undefined);
   storage.append([entry]);
   node.proposeStored(entry, false);
@@ -40,6 +46,28 @@ test('a leader counts itself only when its entry is durable', () => {
   cluster.node(1).onStored(index, term);
   cluster.settle();
   assert.equal(appliedData(cluster.member(2)).at(-1), 'a');
+});
+
+test('a deposed leader campaigns without the bytes of entries whose write ended in an older term', () => {
+  const cluster = led(3);
+  const entry = store(cluster.member(1), 'a');
+  cluster.settle();
+  const node = cluster.node(1);
+  assert.equal(node.commitIndex, entry.index);
+  node.step({
+    type: MessageType.Heartbeat,
+    from: 2,
+    to: 1,
+    term: node.term + 1,
+    commit: 0,
+    readId: 0,
+    sentTick: 0,
+    quiesce: false,
+  });
+  node.onStored(entry.index, entry.term);
+  Object.defineProperty(entry, 'data', { get: () => assert.fail('the entry was evicted') });
+  node.step({ type: MessageType.TimeoutNow, from: 2, to: 1, term: node.term });
+  assert.equal(node.role, 'candidate');
 });
 
 test('a follower refuses a proposal', () => {

@@ -18,7 +18,7 @@ import type { HandlerServices } from '../types.ts';
 const NO_RECORDS = Buffer.alloc(0);
 
 /**
- * Fetch, versions 4 to 18. Never copies records: the response refers to buffers of the log, which are released after it
+ * Fetch, versions 4 to 18. The response refers to buffers of the log, which are released after it
  * was sent.
  */
 export function fetchHandler(services: HandlerServices): ApiHandler<FetchRequest, FetchResponseInput> {

@@ -15,7 +15,7 @@ interface Refused {
 /**
  * The latest batch of each idempotent producer and partition on one connection, if it must be sent again; see
  * `AppendOptions.followsUnacknowledged`. Kept by connection, since a batch can be refused before this node has its
- * partition. A batch that only waits needs no note: it is in the log, so no gap follows it.
+ * partition. A batch that waits needs no note: it is in the log, or has a gap before it already.
  *
  * A batch that is sent again does not follow the latest one, so a real gap is reported at the second attempt at the
  * latest.

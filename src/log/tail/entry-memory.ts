@@ -7,6 +7,10 @@ const UNUSED_SHARE_MAX = 1 / 4;
 const USED_SHARE_MIN = 1 / (1 + UNUSED_SHARE_MAX);
 /** Larger entries are never moved, since the write-ahead log may take several writes to read their bytes. */
 const MOVED_BYTES_MAX = 1 << 20;
+/** Smaller entries are copied into the messages to peers, so nobody holds them for long. */
+const SENT_BYTES_MIN = 64 << 10;
+/** An entry that fills less of its buffer is copied for a peer or consumer. A slow one would keep the whole buffer. */
+export const LENT_SHARE_MIN = 1 / 4;
 /** Limits the work for one new buffer. */
 const VISITS_MAX = 32;
 
@@ -46,6 +50,8 @@ export class EntryMemory {
   readonly #buffers = new Map<SharedBuffer, EntryBuffer>();
   /** Saves a look-up for all but the first batch of a request. */
   #latest: EntryBuffer | undefined;
+  /** The request or frame that has last brought entries. */
+  #arrived: SharedBuffer | undefined;
   #heldBytes = 0;
   #usedBytes = 0;
 
@@ -66,8 +72,24 @@ export class EntryMemory {
     const at = shared === undefined ? -1 : positionIn(shared.bytes, data);
     const wouldWaste = at !== -1 && data.length > MOVED_BYTES_MAX && 2 * data.length < shared!.bytes.length;
     if (at === -1 || wouldWaste) this.#copy(entry, data, 0);
-    else entry.place(this.#add(entry, shared!), at, data);
+    else {
+      entry.place(this.#add(entry, shared!), at, data);
+      if (shared !== this.#arrived) this.#onArrived(shared!);
+    }
     if (this.#buffers.size > count) this.#emptySparseBuffers();
+  }
+
+  /** Called before `entry` is retained for a peer. */
+  separate(entry: TailEntry, buffer: EntryBuffer): void {
+    if (entry.sizeBytes > SENT_BYTES_MIN && entry.sizeBytes < buffer.bytes.length * LENT_SHARE_MIN)
+      this.#move(entry, buffer);
+  }
+
+  /** A request may be sparse from the beginning, and must not wait for its turn behind thousands of full ones. */
+  #onArrived(shared: SharedBuffer): void {
+    const before = this.#arrived && this.#buffers.get(this.#arrived);
+    this.#arrived = shared;
+    if (before !== undefined && this.#isWasteful) this.#emptyIfSparse(before);
   }
 
   /** `entry` no longer needs its bytes in `buffer`. */
@@ -117,19 +139,21 @@ export class EntryMemory {
     // The newest buffer is still getting its entries.
     const newest = this.#latest;
     for (const buffer of this.#buffers.values().take(Math.min(VISITS_MAX, this.#buffers.size))) {
-      const isComplete = buffer !== newest && !this.#copies.isFilling(buffer.shared);
-      if (isComplete && buffer.usedBytes < buffer.heldBytes * USED_SHARE_MIN) this.#empty(buffer);
+      if (buffer !== newest) this.#emptyIfSparse(buffer);
       if (this.#buffers.delete(buffer.shared)) this.#buffers.set(buffer.shared, buffer);
       if (!this.#isWasteful) return;
     }
   }
 
-  #empty(buffer: EntryBuffer): void {
-    for (const entry of buffer.entries) {
-      if (!entry.isMovableFrom(buffer) || entry.sizeBytes > MOVED_BYTES_MAX) continue;
-      this.#copy(entry, buffer.bytes, entry.at);
-      this.remove(entry, buffer);
-    }
+  #emptyIfSparse(buffer: EntryBuffer): void {
+    if (buffer.usedBytes >= buffer.heldBytes * USED_SHARE_MIN || this.#copies.isFilling(buffer.shared)) return;
+    for (const entry of buffer.entries) this.#move(entry, buffer);
+  }
+
+  #move(entry: TailEntry, buffer: EntryBuffer): void {
+    if (!entry.isMovableFrom(buffer) || entry.sizeBytes > MOVED_BYTES_MAX) return;
+    this.#copy(entry, buffer.bytes, entry.at);
+    this.remove(entry, buffer);
   }
 }
 

@@ -140,6 +140,12 @@ export class TailEntry implements Entry, WalItem {
     if (this.#holders > 0) this.#holders += READER;
   }
 
+  /** Like `retain`, for a peer. The bytes may move first. */
+  retainForPeer(): void {
+    this.#buffer?.memory.separate(this, this.#buffer);
+    this.retain();
+  }
+
   release(): void {
     if (this.dropped && this.#holders === 0) return;
     assert(this.#holders >= READER, 'an entry is released as often as it was retained');
@@ -186,7 +192,7 @@ function beginAtOf(data: Buffer): Offset {
 export function holdEntries(entries: readonly Entry[]): (() => void) | undefined {
   const held = entries.filter((entry) => entry instanceof TailEntry);
   if (held.length === 0) return undefined;
-  for (const entry of held) entry.retain();
+  for (const entry of held) entry.retainForPeer();
   return () => {
     for (const entry of held) entry.release();
   };

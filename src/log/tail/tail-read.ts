@@ -1,13 +1,12 @@
 import type { BufferPool } from '../../base/index.ts';
 import { EntryKind } from '../../raft/index.ts';
 import type { LogRead, LogReadRequest } from '../record-log.ts';
+import { LENT_SHARE_MIN } from './entry-memory.ts';
 import type { MemoryTail } from './memory-tail.ts';
 import type { TailEntry } from './tail-entry.ts';
 
 /** Smaller batches are copied, since another buffer in a write to a socket costs more. */
 const LENT_BYTES_MIN = 4096;
-/** A batch that fills less of its buffer is copied too. A slow consumer would keep the whole buffer from the pool. */
-const LENT_SHARE_MIN = 1 / 4;
 
 function releaseNothing(): void {}
 

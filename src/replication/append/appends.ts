@@ -400,8 +400,9 @@ export class Appends implements EntryListener, StateListener, IsrListener, WaitO
   }
 
   #isStalled(now: Moment): boolean {
-    const { uncommittedBytes } = this.#group.log;
-    if (uncommittedBytes === 0 || this.#waitingSince === undefined) this.#waitingSince = now;
+    const { log, acknowledgedIndex } = this.#group;
+    const { uncommittedBytes } = log;
+    if (acknowledgedIndex === log.lastIndex || this.#waitingSince === undefined) this.#waitingSince = now;
     return uncommittedBytes >= STALLED_BYTES && now.monotonicMs - this.#waitingSince.monotonicMs > STALLED_AFTER_MS;
   }
 

@@ -24,8 +24,8 @@ class LoadedEntries {
 }
 
 /**
- * Keeps the bytes of entries that a leader sends. Its own proposals need no hold before that: the Raft node has them only
- * until they are durable, and the log evicts nothing before.
+ * Keeps the bytes of entries that a leader sends. Its own proposals need no hold before that: it sends them from its own
+ * memory only until they are durable, and the log evicts nothing before.
  */
 export class GroupMemory {
   readonly #log: PartitionLog;

@@ -25,7 +25,7 @@ export interface InjectedError {
 
 /** A context that keeps the request's buffer and its place in the connection, with the given changes. */
 export function changedContext(context: RequestContext, changes: Partial<RequestContext> = {}): RequestContext {
-  const own = { buffer: undefined, letNextBegin: () => {}, ...changes };
+  const own: Partial<RequestContext> = { memory: undefined, letNextBegin: () => {}, ...changes };
   return new Proxy(context, {
     get(target, name) {
       if (name in own) return own[name as keyof typeof own];
