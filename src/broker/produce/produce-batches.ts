@@ -22,18 +22,25 @@ const UNTIMED_BYTES = 512 << 10;
 const BATCH_BYTES = 8 << 10;
 const NO_RECORDS = Buffer.alloc(0);
 
+type PartitionData = ProduceRequestTopicProduceData['partitionData'][number];
+
 /** One batch of a request. With its result, it is that partition's part of the response. */
 export class ProducedBatch extends PendingAppend {
-  readonly index: number;
-  /** Valid until the request ends. */
-  readonly records: Buffer;
   readonly topic: ProducedTopic;
+  readonly #data: PartitionData;
 
-  constructor(topic: ProducedTopic, index: number, records: Buffer) {
+  constructor(topic: ProducedTopic, data: PartitionData) {
     super();
     this.topic = topic;
-    this.index = index;
-    this.records = records;
+    this.#data = data;
+  }
+
+  get index(): number {
+    return this.#data.index;
+  }
+  /** Valid until the request ends. */
+  get records(): Buffer {
+    return this.#data.records ?? NO_RECORDS;
   }
 
   onSettled(): void {
@@ -129,8 +136,7 @@ export class ProduceBatches {
       const { partitionData } = topic.data;
       while (this.#batchAt < partitionData.length) {
         if (bytes >= UNTIMED_BYTES) return false;
-        const { index, records } = partitionData[this.#batchAt]!;
-        const batch = new ProducedBatch(topic, index, records ?? NO_RECORDS);
+        const batch = new ProducedBatch(topic, partitionData[this.#batchAt]!);
         topic.batches[this.#batchAt++] = batch;
         this.#open++;
         try {

@@ -52,9 +52,10 @@ export class RollPolicy {
       return true;
     // Kafka's index has no entry for the first batch.
     if ((segment.index.rowCount - 1) * OFFSET_ENTRY_BYTES >= indexBytesMax) return true;
+    const { maxTimestamp } = entry;
     const ageMs =
-      segment.firstTimestamp >= 0 && entry.maxTimestamp >= 0
-        ? entry.maxTimestamp - segment.firstTimestamp
+      segment.firstTimestamp >= 0 && maxTimestamp >= 0
+        ? maxTimestamp - segment.firstTimestamp
         : this.#clock.wallMs() - segment.createdMs;
     return ageMs > this.#ageMsMax(settings, segment);
   }

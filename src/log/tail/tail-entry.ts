@@ -14,6 +14,9 @@ export const ENTRY_OVERHEAD_BYTES = 250;
 /** The parts of `#holders`. */
 const TAIL = 1;
 const READER = 2;
+/** The bits of `#flags`. */
+const CACHED = 1;
+const DROPPED = 2;
 
 export interface EntryOwner extends WalOwner {
   /** Number of the log in the write-ahead log. */
@@ -41,16 +44,13 @@ export class TailEntry implements Entry, WalItem {
   position = -1;
   /** Number of the append that ends with this entry; 0 if others follow. */
   append = 0;
-  /** Its write was delayed (`write.caching`), so no producer waits for it. */
-  isCached = false;
-  /** Truncated, or its write failed: a report that it is durable is ignored. */
-  dropped = false;
   /** Position of its bytes in their buffer. */
   at: number;
   /** Undefined once the entry is evicted and released. */
   #buffer: EntryBuffer | undefined;
   #view: Buffer | undefined;
   #holders = TAIL;
+  #flags = 0;
 
   /** `nextRecordOffset`: the log end offset before this entry. */
   constructor(owner: EntryOwner, index: Index, term: Term, kind: EntryKind, data: Buffer, nextRecordOffset: Offset) {
@@ -71,6 +71,17 @@ export class TailEntry implements Entry, WalItem {
     }
   }
 
+  /** Its write was delayed (`write.caching`), so no producer waits for it. */
+  get isCached(): boolean {
+    return (this.#flags & CACHED) !== 0;
+  }
+  set isCached(isCached: boolean) {
+    this.#flags = isCached ? this.#flags | CACHED : this.#flags & ~CACHED;
+  }
+  /** Truncated, or its write failed: a report that it is durable is ignored. */
+  get dropped(): boolean {
+    return (this.#flags & DROPPED) !== 0;
+  }
   /** Valid until the next change of any log, unless the entry is retained. */
   get data(): Buffer {
     return this.#view ?? bytesOf(this.#buffer).subarray(this.at, this.at + this.sizeBytes);
@@ -159,7 +170,7 @@ export class TailEntry implements Entry, WalItem {
 
   /** The entry was truncated. A write or a message may still be on its way, so its bytes stay readable. */
   drop(): void {
-    this.dropped = true;
+    this.#flags |= DROPPED;
     this.#buffer!.shared.abandon();
     this.#letGo(TAIL);
   }
