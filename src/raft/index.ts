@@ -3,7 +3,6 @@ export { decodeConfChange, encodeConfChange } from './conf-change-codec.ts';
 export type { RaftConfig } from './config.ts';
 export { reconfigure } from './configuration.ts';
 export { changesToSoleVoter } from './forced-membership.ts';
-export { Inflights } from './inflights.ts';
 export {
   type ConfChange,
   ConfChangeOp,

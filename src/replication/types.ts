@@ -17,29 +17,12 @@ import type {
   TimestampOffset,
 } from '../log/index.ts';
 import type { MembershipConfig, NodeId, Term } from '../raft/index.ts';
-import type { Moment, PendingAppend } from './append/pending-append.ts';
-
-export type { PartitionSettings };
+import type { Acks, AppendResult, Moment, PendingAppend } from './append/pending-append.ts';
 
 /**
  * Result of an append. `errorCode` is Kafka's; 0 means that the records are appended, and acknowledged as requested.
  */
-export interface AppendResult {
-  readonly errorCode: number;
-  readonly errorMessage: string | null;
-  /** Offset of the first record; -1 on error. For a duplicate of an idempotent producer, that of the original. */
-  readonly baseOffset: Offset;
-  /** Offset of the last record; -1 on error. */
-  readonly lastOffset: Offset;
-  /** The broker's time if the topic uses LogAppendTime, else -1. */
-  readonly logAppendTimeMs: TimestampMs;
-  readonly logStartOffset: Offset;
-  /** The invalid records (KIP-467); empty unless the error is due to single records. */
-  readonly recordErrors: readonly { readonly batchIndex: number; readonly message: string | null }[];
-}
-
-/** When an append is acknowledged. 0: at once; 1: when the leader has written it; -1: when a quorum has it on disk. */
-export type Acks = 0 | 1 | -1;
+export type { Acks, AppendResult, PartitionSettings };
 
 /** The result of the broker's validation of the records in a client's batch. */
 export interface RecordsVerdict {

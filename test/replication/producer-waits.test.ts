@@ -25,7 +25,7 @@ function opened() {
   const add = (awaitedIndex: number, timeoutMs = 1_000, acks: 1 | -1 = -1): Batch => {
     const since = Object.assign(new Moment(), { monotonicMs: 0 });
     const batch = Object.assign(new Batch(), { awaitedIndex, since });
-    batch.options = { acks, timeoutMs, origin: 'client', apiVersion: 9 };
+    batch.options = { acks, timeoutMs, origin: 'client' };
     waits.add(acks, batch);
     return batch;
   };

@@ -1,7 +1,8 @@
 import type { EntryKind } from '../../raft/index.ts';
 import type { TailEntry } from '../tail/tail-entry.ts';
-import type { FrameQueue, WalItem, WalOwner } from '../wal/wal.ts';
+import type { FrameQueue } from '../wal/wal.ts';
 import { FLAG_CARRIED, FrameType } from '../wal/wal-format.ts';
+import type { WalItem, WalOwner } from '../wal/wal-item.ts';
 
 /** Copies an entry that cannot be flushed yet to the current WAL file, so that the old file can be reused. */
 export class CarriedItem implements WalItem {

@@ -18,7 +18,7 @@ import type { EntryMemory } from '../tail/entry-memory.ts';
 import type { FlushedEnd, MemoryTail } from '../tail/memory-tail.ts';
 import { TailEntry } from '../tail/tail-entry.ts';
 import { LogError, type LogId, type Offset, type TimestampMs } from '../types.ts';
-import type { WalItem, WalOwner } from '../wal/wal.ts';
+import type { WalItem, WalOwner } from '../wal/wal-item.ts';
 import { LogQueue, type WriteCache } from '../wal/write-cache.ts';
 import { CarriedEntries, CarriedItem } from './carried-entries.ts';
 import { HardStateItem, type NoteCallbacks, NoteItem } from './log-items.ts';

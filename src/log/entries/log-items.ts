@@ -1,8 +1,8 @@
 import { crc32c } from '@node-rs/crc32';
 import { EntryKind, type HardState, type Index, type MembershipConfig } from '../../raft/index.ts';
 import type { LogError, LogId, Offset } from '../types.ts';
-import type { WalItem, WalOwner } from '../wal/wal.ts';
 import { FLAG_CACHING, FrameType } from '../wal/wal-format.ts';
+import type { WalItem, WalOwner } from '../wal/wal-item.ts';
 
 /** A hard state as a frame of the write-ahead log. */
 export class HardStateItem implements WalItem {

@@ -3,7 +3,8 @@ import type { ReplicaId } from '../../raft/index.ts';
 import type { DerivedState } from '../state/derived-state.ts';
 import type { TailEntry } from '../tail/tail-entry.ts';
 import type { LogId, Offset } from '../types.ts';
-import type { FrameQueue, WalOwner } from '../wal/wal.ts';
+import type { FrameQueue } from '../wal/wal.ts';
+import type { WalOwner } from '../wal/wal-item.ts';
 import { NoteItem } from './log-items.ts';
 
 /** The part of a log that `MissingFrames` needs. */

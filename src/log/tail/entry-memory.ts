@@ -1,5 +1,5 @@
 import { type BufferPool, type SharedBuffer, SharedCopies } from '../../base/index.ts';
-import { ENTRY_OVERHEAD_BYTES, type TailEntry } from './tail-entry.ts';
+import { ENTRY_OVERHEAD_BYTES, type EntryBuffer, type TailEntry } from './tail-entry.ts';
 
 /** Unused memory in the buffers of entries, as a share of the tail's limit, from which buffers are emptied. */
 const UNUSED_SHARE_MAX = 1 / 4;
@@ -13,27 +13,6 @@ const SENT_BYTES_MIN = 64 << 10;
 export const LENT_SHARE_MIN = 1 / 4;
 /** Limits the work for one new buffer. */
 const VISITS_MAX = 32;
-
-/** A buffer that has the bytes of entries, of any number of logs. */
-export class EntryBuffer {
-  readonly bytes: Buffer;
-  readonly shared: SharedBuffer;
-  /** All entries that were placed here, also those that have left. */
-  readonly entries: TailEntry[] = [];
-  /** `memoryBytes` of those that have not. */
-  usedBytes = 0;
-  readonly memory: EntryMemory;
-
-  constructor(shared: SharedBuffer, memory: EntryMemory) {
-    this.bytes = shared.bytes;
-    this.shared = shared;
-    this.memory = memory;
-  }
-
-  get heldBytes(): number {
-    return this.bytes.length + this.entries.length * ENTRY_OVERHEAD_BYTES;
-  }
-}
 
 /**
  * Keeps the bytes of the entries of all tails. They stay in the buffer in which they arrived, be it a request or a
@@ -97,7 +76,7 @@ export class EntryMemory {
     this.#usedBytes -= entry.memoryBytes;
     buffer.usedBytes -= entry.memoryBytes;
     if (buffer.usedBytes > 0) return;
-    this.#heldBytes -= buffer.heldBytes;
+    this.#heldBytes -= heldBytesOf(buffer);
     this.#buffers.delete(buffer.shared);
     if (this.#latest === buffer) this.#latest = undefined;
     buffer.shared.release();
@@ -122,10 +101,10 @@ export class EntryMemory {
   #bufferOf(shared: SharedBuffer): EntryBuffer {
     let buffer = this.#buffers.get(shared);
     if (buffer === undefined) {
-      buffer = new EntryBuffer(shared, this);
+      buffer = { bytes: shared.bytes, shared, entries: [], usedBytes: 0, memory: this };
       shared.retain();
       this.#buffers.set(shared, buffer);
-      this.#heldBytes += buffer.heldBytes;
+      this.#heldBytes += heldBytesOf(buffer);
     }
     return buffer;
   }
@@ -146,7 +125,7 @@ export class EntryMemory {
   }
 
   #emptyIfSparse(buffer: EntryBuffer): void {
-    if (buffer.usedBytes >= buffer.heldBytes * USED_SHARE_MIN || this.#copies.isFilling(buffer.shared)) return;
+    if (buffer.usedBytes >= heldBytesOf(buffer) * USED_SHARE_MIN || this.#copies.isFilling(buffer.shared)) return;
     for (const entry of buffer.entries) this.#move(entry, buffer);
   }
 
@@ -155,6 +134,10 @@ export class EntryMemory {
     this.#copy(entry, buffer.bytes, entry.at);
     this.remove(entry, buffer);
   }
+}
+
+function heldBytesOf({ bytes, entries }: EntryBuffer): number {
+  return bytes.length + entries.length * ENTRY_OVERHEAD_BYTES;
 }
 
 /** Where `part` begins in `whole`; -1 if it lies elsewhere. */

@@ -1,12 +1,11 @@
 import { crc32c } from '@node-rs/crc32';
-import { assert } from '../../base/index.ts';
+import { assert, type SharedBuffer } from '../../base/index.ts';
 import { batchHeader } from '../../protocol/index.ts';
 import { type Entry, EntryKind, type Index, type Term } from '../../raft/index.ts';
 import { decodeRemoteHead } from '../remote-head.ts';
 import type { Offset, TimestampMs } from '../types.ts';
-import type { WalItem, WalOwner } from '../wal/wal.ts';
 import { FrameType } from '../wal/wal-format.ts';
-import type { EntryBuffer } from './entry-memory.ts';
+import type { WalItem, WalOwner } from '../wal/wal-item.ts';
 
 /** What an entry counts besides its bytes. This object and its slots in lists take three quarters of it. */
 export const ENTRY_OVERHEAD_BYTES = 250;
@@ -21,6 +20,18 @@ const DROPPED = 2;
 export interface EntryOwner extends WalOwner {
   /** Number of the log in the write-ahead log. */
   readonly number: number;
+}
+
+/** A buffer that has the bytes of entries, of any number of logs. */
+export interface EntryBuffer {
+  readonly bytes: Buffer;
+  readonly shared: SharedBuffer;
+  /** All entries that were placed here, also those that have left. */
+  readonly entries: TailEntry[];
+  /** `memoryBytes` of those that have not. */
+  usedBytes: number;
+  /** See EntryMemory. */
+  readonly memory: Record<'remove' | 'separate', (entry: TailEntry, buffer: EntryBuffer) => void>;
 }
 
 /**

@@ -1,6 +1,6 @@
 import { assert, NO_ITEMS } from '../../base/index.ts';
 import { EntryKind } from '../../raft/index.ts';
-import type { WalItem } from './wal.ts';
+import type { WalItem } from './wal-item.ts';
 
 const NONE = -1;
 

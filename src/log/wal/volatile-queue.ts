@@ -1,5 +1,6 @@
 import { CommitOwners } from './commit-owners.ts';
-import type { FrameQueue, WalItem } from './wal.ts';
+import type { FrameQueue } from './wal.ts';
+import type { WalItem } from './wal-item.ts';
 
 /**
  * Replaces the write-ahead log on a disk that does not outlive the process: reports frames as durable in the next turn

@@ -16,6 +16,7 @@ import {
   type Frame,
   FrameType,
 } from './wal-format.ts';
+import type { WalItem, WalOwner } from './wal-item.ts';
 import type { WalSlot, WalSlots } from './wal-slots.ts';
 
 /** Limits the size of a write, so that an acknowledgement waits no more than a few milliseconds for it. */
@@ -35,30 +36,6 @@ const EMPTY_FRAME: Frame = {
   ...{ type: FrameType.HardState, kind: EntryKind.NoOp, flags: 0, logNumber: 0xffff_ffff },
   ...{ payload: undefined, payloadCrc: 0, index: 0, term: 0, extra: 0 },
 };
-
-/** Receives completion callbacks for its frames. */
-export interface WalOwner {
-  /**
-   * The owner's frames replace entries whose bytes in a segment are overwritten next, so they are synced even if others
-   * are not: a power loss would otherwise bring back references to these bytes.
-   */
-  readonly isReplacing?: boolean;
-  /** A note of `CommitOwners`, which saves it a map of all owners. */
-  lastRow?: number;
-  /** `item` is durable, and so is everything that was pushed before it. */
-  onItemDurable(item: WalItem): void;
-  /** Called once after the `onItemDurable` calls of a commit; the owner reports its progress here. */
-  onCommitDurable(): void;
-  /** A write failed. `items` are all frames of this owner that are not durable; they are dropped. */
-  onItemsFailed(items: readonly WalItem[], error: LogError): void;
-}
-
-/** A frame that is queued or written. */
-export interface WalItem extends Frame {
-  readonly owner: WalOwner;
-  /** Generation of the WAL file that holds it; 0 until it is durable. */
-  generation: number;
-}
 
 /**
  * Called before each commit with what it will contain. Returns the frames to write: the items themselves, or references

@@ -1,6 +1,7 @@
 import type { Clock, Timer } from '../../base/index.ts';
 import type { WriteCaching } from '../../config/index.ts';
-import type { FrameQueue, WalItem } from './wal.ts';
+import type { FrameQueue } from './wal.ts';
+import type { WalItem } from './wal-item.ts';
 
 export interface WriteCacheOptions {
   readonly clock: Clock;

@@ -1,7 +1,30 @@
 import { NO_ITEMS } from '../../base/index.ts';
 import type { Offset, TimestampMs } from '../../log/index.ts';
 import type { Index } from '../../raft/index.ts';
-import type { AppendOptions, AppendResult } from '../types.ts';
+
+export interface AppendResult {
+  readonly errorCode: number;
+  readonly errorMessage: string | null;
+  /** Offset of the first record; -1 on error. For a duplicate of an idempotent producer, that of the original. */
+  readonly baseOffset: Offset;
+  /** Offset of the last record; -1 on error. */
+  readonly lastOffset: Offset;
+  /** The broker's time if the topic uses LogAppendTime, else -1. */
+  readonly logAppendTimeMs: TimestampMs;
+  readonly logStartOffset: Offset;
+  /** The invalid records (KIP-467); empty unless the error is due to single records. */
+  readonly recordErrors: readonly { readonly batchIndex: number; readonly message: string | null }[];
+}
+
+/** When an append is acknowledged. 0: at once; 1: when the leader has written it; -1: when a quorum has it on disk. */
+export type Acks = 0 | 1 | -1;
+
+/** The part of `AppendOptions` that applies while a batch waits. */
+interface WaitOptions {
+  readonly acks: Acks;
+  readonly origin: 'client' | 'coordinator';
+  readonly timeoutMs: number;
+}
 
 /** One reading of clocks and disks, which the batches that are appended in the same step share. */
 export class Moment {
@@ -27,7 +50,7 @@ export abstract class PendingAppend implements AppendResult {
 
   // For the partition, while the batch waits.
   awaitedIndex: Index = 0;
-  options: AppendOptions | undefined;
+  options: WaitOptions | undefined;
   since: Moment | undefined;
   next: PendingAppend | undefined;
 
