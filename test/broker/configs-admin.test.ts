@@ -58,7 +58,7 @@ describe('DescribeConfigs', () => {
     for (let version = 1; version <= 4; version++) {
       const { errorCode, configs } = await describeOne(admin, TOPIC, 't', null, version);
       // Those of Kafka, searchable, remote.copy.interval.ms, remote.source, link.source, restore.point, and six for schema validation.
-      assert.deepEqual([errorCode, configs.length], [0, 55]);
+      assert.deepEqual([errorCode, configs.length], [0, 56]);
       const row = configs.find(({ name }) => name === 'max.message.bytes');
       assert.deepEqual(
         row?.synonyms.map(({ name, value, source }) => [name, value, source]),

@@ -47,7 +47,7 @@ describe('CreateTopics', () => {
       assert.deepEqual([made?.numPartitions, made?.replicationFactor], [2, 1]);
       const described = new Map(made?.configs?.map(({ name, value, configSource }) => [name, [value, configSource]]));
       // Those of Kafka, searchable, time.fields, remote.copy.interval.ms, remote.source, link.source and restore.point.
-      assert.equal(described.size, 55);
+      assert.equal(described.size, 56);
       assert.deepEqual(described.get('retention.ms'), ['1000', 1]);
       assert.deepEqual(described.get('cleanup.policy'), ['delete', 5]);
     }

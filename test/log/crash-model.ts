@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { copiedEntries } from '../../sim/group/storage/copied-entries.ts';
 import { SimulatedDisk } from '../../sim/world/disk.ts';
 import { SeededRandom } from '../../sim/world/random.ts';
-import { silentLogger, systemClock } from '../../src/base/index.ts';
+import { type Clock, silentLogger, systemClock } from '../../src/base/index.ts';
 import {
   DEFAULT_LOG_SETTINGS,
   type LogId,
@@ -73,6 +73,7 @@ export class CrashRun {
   /** Whether large batches are written directly to segments. */
   readonly #writesDirectly: boolean;
   /** With the larger sizes, the first WAL file is smaller than the others. */
+  #life = 0;
   readonly #walSlotBytes: number;
   readonly #raftOnlyEntriesMax: number;
   readonly #openLogs: typeof openLogManager;
@@ -139,10 +140,14 @@ export class CrashRun {
   }
 
   #open(): Promise<LogManager> {
+    // The next life reuses the memory of this one, whose timers must not write to it then.
+    const life = ++this.#life;
+    const setTimer: Clock['setTimer'] = (delayMs, callback) =>
+      systemClock.setTimer(delayMs, () => life === this.#life && callback());
     return this.#openLogs({
       trustsOwnSettings: true,
       disk: this.#disk.mount(),
-      clock: systemClock,
+      clock: { ...systemClock, setTimer },
       random: new SeededRandom(1),
       logger: silentLogger,
       onFatal: (error) => {

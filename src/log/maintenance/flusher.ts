@@ -20,8 +20,10 @@ const FLUSHES_AT_ONCE = 32;
 const AGED_AT_ONCE_MAX = 256;
 /** Share of the memory for tails from which flushes no longer yield. They begin at a half, and leaders wait at three quarters. */
 const URGENT_SHARE = 5 / 8;
-/** Flushes for memory end at this share. The later a log is flushed, the more batches share the cost of its write. */
-const RELIEVED_SHARE = 3 / 8;
+/** Flushes for memory end at this share. */
+const RELIEVED_SHARE = 1 / 4;
+/** Those of small logs end earlier. The later such a log is flushed, the more batches share the cost of its write. */
+const RELIEVED_SMALL_SHARE = 3 / 8;
 const DISK_FULL_RETRY_MS = 1000;
 /**
  * Batches that were written directly are flushed at this share of `flushLogBytes`. That takes no write, and each direct
@@ -304,7 +306,7 @@ export class Flusher {
     }
   }
 
-  /** Flushes the logs with the most unflushed bytes, until `RELIEVED_SHARE` of the limit is left. */
+  /** Flushes the logs with the most unflushed bytes, until there is room again. */
   async #freeMemory(): Promise<void> {
     this.#isMemoryShort = false;
     this.#isTurnOfAged = true;
@@ -312,9 +314,9 @@ export class Flusher {
     const flushable = this.#flushableLogs();
     const { largest, chosen } = largestLogs(flushable, budget.bytesMax);
     const isLarge = ({ entryLog }: MaintainedLog): boolean => entryLog.unflushedBytes * 2 >= flushLogBytes;
-    const isShort = (): boolean => budget.unflushedBytes >= budget.bytesMax * RELIEVED_SHARE;
+    const isShort = (share = RELIEVED_SMALL_SHARE): boolean => budget.unflushedBytes >= budget.bytesMax * share;
     let at = 0;
-    while (at < chosen.length && isShort() && isLarge(chosen[at]!))
+    while (at < chosen.length && isShort(RELIEVED_SHARE) && isLarge(chosen[at]!))
       await this.#flushUnlessHeld(chosen[at++]!, 'whole-blocks');
     const flushAll = (logs: readonly MaintainedLog[], extent: FlushExtent, atOnce: number): Promise<void> => {
       let next = 0;
