@@ -104,7 +104,7 @@ test('a pause of the producers during a trial does not decide it', () => {
   assert.deepEqual(changes, [true]);
 });
 
-/** Six logs get batches of 4 KB, from a producer with five requests in flight, on a disk that takes 2 MB a second. */
+/** Six logs get batches of 4 KB, from a producer with five requests in flight, on a disk that takes 10 MB a second. */
 async function loadLimitedDisk(seed: number, crashAfter: number) {
   const clock = new ManualClock();
   const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
@@ -125,14 +125,15 @@ async function loadLimitedDisk(seed: number, crashAfter: number) {
     while (goesOn()) {
       const before = written();
       await turn();
-      clock.advance(0.01 + (written() - before) / 2000);
+      clock.advance(0.01 + (written() - before) / 10_000);
     }
   };
   for (let inFlight = 0; inFlight < 5; inFlight++) void produce();
   await runWhile(() => requests < 900);
   const before = { requests, written: written(), commits: metrics.walSyncCount };
   let hasCrashed = false;
-  await runWhile(() => requests < 1000);
+  // Longer than the time between two flushes, which would write the batches again.
+  await runWhile(() => requests < 1200);
   const count = requests - before.requests;
   const bytesPerByte = (written() - before.written) / (count * 6 * 4000);
   const requestsPerCommit = count / (metrics.walSyncCount - before.commits);
