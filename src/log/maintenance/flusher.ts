@@ -22,7 +22,7 @@ const AGED_AT_ONCE_MAX = 256;
 const URGENT_SHARE = 5 / 8;
 /** Flushes for memory end at this share. */
 const RELIEVED_SHARE = 1 / 4;
-/** Those of small logs end earlier. The later such a log is flushed, the more batches share the cost of its write. */
+/** Flushes of small logs end earlier. The later such a log is flushed, the more batches share the cost of its write. */
 const RELIEVED_SMALL_SHARE = 3 / 8;
 const DISK_FULL_RETRY_MS = 1000;
 /**

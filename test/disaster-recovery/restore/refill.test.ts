@@ -166,6 +166,7 @@ test('chronik restore does not succeed without the records that a full disk has 
 
     // The disk is at its reserve for the first request to the new topic only.
     let refusals = 0;
+    t.mock.getter(DiskPressure.prototype, 'isAnyFull', () => true);
     t.mock.method(DiskPressure.prototype, 'obstacles', (topic: string) => {
       return topic === 'copy' && refusals++ < 2 ? [1] : undefined;
     });
