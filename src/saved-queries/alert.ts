@@ -21,7 +21,7 @@ export function nextGroups(
 ): { readonly groups: Group[]; readonly changes: Change[]; readonly notified: Change[] } {
   const byLabels = <Each extends Measurement>(all: readonly Each[]) =>
     new Map(all.map((each) => [JSON.stringify(each.labels), each]));
-  // Those who see the present query may not be allowed to read the lines of the former one.
+  // Users who see the present query may not be allowed to read the lines of the former one.
   const kept = isOtherSubject ? before.map(({ lines: _, ...group }) => group) : before;
   const [known, found] = [byLabels(kept), byLabels(measured)];
   const watchesAbsence = definition.above === undefined;

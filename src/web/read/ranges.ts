@@ -31,7 +31,7 @@ export function divided(ranges: readonly ScanRange[], count: number): ScanRange[
   return shares;
 }
 
-/** So many offsets from the ends of the partitions. The unused share of small partitions goes to the others. */
+/** Takes `count` offsets from the ends of the partitions. The unused share of small partitions goes to the others. */
 export function newestOffsets(ranges: readonly ScanRange[], count: number): readonly ScanRange[] {
   let left = count;
   return ranges

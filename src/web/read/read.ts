@@ -8,7 +8,7 @@ export interface Read {
   readonly topicId: string;
   /** Parts with the terms of another analyzer are left out. Undefined if any will do. */
   readonly analyzer?: AnalyzerName | undefined;
-  /** Those that have a store on this node. */
+  /** The partitions that have a store on this node. */
   readonly partitions: readonly StoredPartition[];
   readonly ranges: readonly ScanRange[];
   /** Has the user's credentials. */

@@ -12,7 +12,7 @@ import { repeatedIds } from './repeated-ids.ts';
 export interface Placed {
   to: Delivery | Error;
   position: number;
-  /** It replaces a document with its id. */
+  /** Whether the document replaces one with the same id. */
   isUpdate: boolean;
 }
 

@@ -2,7 +2,7 @@ import { hasAllOffsets, type Marks, NO_OFFSETS, offsetTest } from '../../store/i
 import type { Rows } from '../table/rows.ts';
 import type { Table } from '../table/table.ts';
 
-/** Those of the rows that count. */
+/** Returns the rows that no later record has superseded. */
 export function markedRows(marks: Marks, table: Table, rows: Rows): Rows {
   const set = marks.get(table.source.partition) ?? NO_OFFSETS;
   if (rows.length === 0 || hasAllOffsets(set, table.offsetOf(rows[0]!), table.offsetOf(rows.at(-1)!) + 1)) return rows;

@@ -210,7 +210,7 @@ type WildcardPart = string | typeof ANY | typeof ONE;
 function wildcardLanguage(given: readonly WildcardPart[], isLoose: boolean): Language {
   const expressions = new Expressions();
   const all = given.filter((part, at) => part !== ANY || given[at - 1] !== ANY);
-  // So many parts are more than a word can have.
+  // No word is long enough to match that many parts.
   const isLong = all.length > 2 * WORD_LENGTH_MAX + 1;
   const parts: readonly WildcardPart[] = isLong ? [...all.slice(0, 2 * WORD_LENGTH_MAX + 2), ANY] : all;
   const setOf = (character: string): Expression => {
