@@ -7,8 +7,8 @@ import { runCollector } from '../../../../src/web/read/run-collector.ts';
 import searchCollector from '../../../../src/web/search/collect/search.worker.ts';
 import { type Document, toDocument } from '../../../../src/web/search/document/document.ts';
 import type { SearchTask } from '../../../../src/web/search/request/task.ts';
-import type { LeaderTools } from '../../../../src/web/store/follower/leader-parts.ts';
 import statisticsCollector from '../../../../src/web/search/score/statistics.worker.ts';
+import type { LeaderTools } from '../../../../src/web/store/follower/leader-parts.ts';
 import { PartitionIndex } from '../../../../src/web/store/follower/partition-index.ts';
 import type { StoredPartition } from '../../../../src/web/store/index.ts';
 
