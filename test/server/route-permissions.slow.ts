@@ -9,7 +9,7 @@ import { lonelyServices } from '../web/host/support/web.ts';
 const OPEN = [
   /^GET \/(health|openapi\.json|metrics|_session|_api\/access|_cluster\/health|_cat\/health|_license|_nodes\/ingest)?$/,
   /^GET \/(schemas\/types|v1\/metadata\/(id|version|deployment))$/,
-  /^GET \/_api\/(groups|groups\/:group\/lag|transactions|transactions\/hanging|topics|partitions|operations|settings\/resources)$/,
+  /^GET \/_api\/(groups|groups\/:group\/lag|transactions|transactions\/hanging|topics|partitions|operations|queries|settings\/resources)$/,
   /^(GET|POST) \/_(search|count|msearch|field_caps|refresh)$/,
   // They list the topics that the user may read.
   /^GET \/(_mappings|_resolve\/index\/:topic)$/,
@@ -96,6 +96,11 @@ const REQUESTS: Readonly<Record<string, { readonly path?: string; readonly body?
   'POST /_sql': { body: query },
   'GET /_sql': { path: '/_sql?query=select%20*%20from%20secret' },
   'POST /_sql/explain': { body: query },
+  'PUT /_api/queries/:name': { body: { topics: 'secret', search: 'a' } },
+  'POST /_api/queries/:name/mute': { body: { for: '1h' } },
+  'POST /_api/alert-preview': { body: { topics: 'secret', search: 'a', above: 0 } },
+  'POST /_api/search/follow': { body: { topics: 'secret' } },
+  'POST /_api/search/around': { body: { topic: 'secret', partition: 0, offset: 0 } },
 };
 
 // The routes come from the web process itself: a new one fails here until it refuses a user without permissions, or is in a list above.
