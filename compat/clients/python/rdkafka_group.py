@@ -21,6 +21,7 @@ class Group:
     def __init__(self):
         self.lock = threading.Lock()
         self.stopping = threading.Event()
+        self.leaving = threading.Barrier(MEMBERS)
         self.next = {}  # partition: the offset that comes next when nothing is repeated
         self.committed = {}  # partition: the last commit that was acknowledged
         self.read = self.repeated = self.skipped = self.below = self.commit_errors = 0
@@ -59,16 +60,21 @@ class Group:
             }
         )
         consumer.subscribe([TOPIC])
-        while not self.stopping.is_set():
-            self.step(consumer)
+        # The last commit may meet a coordinator that moves, so a member goes on until one has succeeded.
+        is_committed = True
+        while not (self.stopping.is_set() and is_committed):
+            is_committed = self.step(consumer, is_committed)
+        # A member that left earlier would start a rebalance, in which the last commit of another fails.
+        self.leaving.wait()
         consumer.close()
 
-    def step(self, consumer):
+    def step(self, consumer, was_committed):
+        """Returns whether the member's latest commit has succeeded."""
         messages = [m for m in consumer.consume(500, 0.2) if not m.error()]
         for message in messages:
             self.saw(message.partition(), message.offset())
         if not messages:
-            return
+            return was_committed
         ends = {}
         for message in messages:
             ends[message.partition()] = max(ends.get(message.partition(), 0), message.offset() + 1)
@@ -78,11 +84,12 @@ class Group:
             # A member that was not heard of in time has lost its partitions; another reads them again.
             self.commit_errors += 1
             self.error = str(problem)
-            return
+            return False
         with self.lock:
             for part in done:
                 if part.error is None:
                     self.committed[part.partition] = max(self.committed.get(part.partition, 0), part.offset)
+        return all(part.error is None for part in done)
 
     def report(self, kind):
         facts = {

@@ -75,8 +75,12 @@ const rollingUpgrade: Scenario = {
         await replace(cluster.node(id), cluster, program);
         await expectProgress(transactions, `after the restart of node ${id}`);
       }
-      const { failed, behind, acked } = await group.finish();
-      equal([failed, behind], [0, 0], 'records that the group skipped or read again, and partitions with lag');
+      const { failed, behind, acked, error } = await group.finish();
+      equal(
+        [failed, behind],
+        [0, 0],
+        `records that the group skipped or read again, and partitions with lag (${error})`,
+      );
       expect(acked > 0, 'the group has committed nothing');
     };
     const { gapMs, errors } = await underLoad(stage, cluster, upgrade, recordRate);
