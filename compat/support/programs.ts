@@ -39,6 +39,7 @@ const TABLE: readonly (readonly [name: string, shows: string, takes?: string])[]
 
   ['web/console', 'Chromium uses every page of the console on three nodes'],
   ['web/diagnosis', 'kafkajs, librdkafka and Java in nine states, such as slow or crashing, each get their finding'],
+  ['web/alerts', 'schedules and alerts take effect once on three nodes, through an upgrade and kills'],
   ['web/keycloak', 'single sign-on works with a real Keycloak', ''],
   ['web/shippers', 'real log shippers and SDKs send to three nodes, also while a leader is killed'],
   ['web/iceberg', 'PyIceberg and Java read the same rows as a consumer, after kills'],

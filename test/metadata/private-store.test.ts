@@ -7,6 +7,7 @@ test('private resources keep the numbers that are stored in data folders', () =>
     ...['StoreToken', 0, 'Acl', 1001, 'User', 1002, 'ClientQuota', 1003, 'DelegationToken', 1004, 'Link', 1005],
     ...['ConsoleSession', 1006, 'FormerFolder', 1019, 'Audit', 1020, 'PlacedByHand', 1021, 'WantedFactor', 1022],
     ...['IcebergTable', 1023, 'DeletedRestore', 1024, 'Restore', 1025, 'ShipperSetup', 1030],
+    ...['SavedQuery', 1031],
   ]);
 });
 

@@ -16,8 +16,8 @@ const STARTS_IN_TERM_0: Edit = {
 function sealsWhenFull(condition: string): Edit {
   return {
     file: 'src/log/segment/segment-writer.ts',
-    from: 'if (!this.rollPolicy.mustRoll(segments.settings, open, ',
-    to: `if (!(${condition} && this.rollPolicy.isFullOfRaftOnlyEntries(open)) && !this.rollPolicy.mustRoll(segments.settings, open, `,
+    from: 'return this.rollPolicy.mustRoll(settings, open, ',
+    to: `return (${condition} && this.rollPolicy.isFullOfRaftOnlyEntries(open)) || this.rollPolicy.mustRoll(settings, open, `,
   };
 }
 
