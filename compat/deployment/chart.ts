@@ -166,13 +166,14 @@ withImage(import.meta.filename, (work) => {
     await Promise.all(joined.map(({ started }) => started));
     assert.equal(admin(pod, 'consume kept'), 'before\n');
     assert.match(admin(pod, 'cluster status'), /small-2/);
-    assert.match(pod.run(['ls', '/wal']), /^data-folder$/m);
+    assert.match(pod.run(['sh', '-c', 'echo /wal/*']), /\/data-folder\b/);
 
     admin(pod, 'cluster remove-node 2');
     await joined[1]!.stop();
     const again = podOf('small', 2);
+    await assert.rejects(running.use(again.start()).started, /no longer a member/);
     await running.use(again.start()).started;
-    assert.match(again.run(['sh', '-c', 'ls /data/removed.*.kept/wal.dir']), /^data-folder$/m);
+    assert.match(again.run(['sh', '-c', 'echo /data/removed.*.kept/wal.dir/*']), /\/data-folder\b/);
     assert.match(admin(pod, 'cluster status'), /small-2/);
   });
 

@@ -125,18 +125,6 @@ export const clusterMutants: readonly ClusterMutant[] = [
       })),
   },
   {
-    name: 'count a proposal as durable when the log takes it',
-    bug: 'a power failure loses acknowledged records',
-    seedsMax: 60,
-    sabotage: () =>
-      patch(CoreRaftNode.prototype, 'proposeStored', ({ value: propose }) => ({
-        value(this: CoreRaftNode, ...[entry, isCacheable]: Parameters<CoreRaftNode['proposeStored']>) {
-          propose.call(this, entry, isCacheable);
-          this.onStored(entry.index, entry.term);
-        },
-      })),
-  },
-  {
     name: 'mix up the partitions of a response',
     bug: 'a producer gets the offset of another partition',
     seedsMax: 10,

@@ -1,5 +1,5 @@
 import { MessageType, protocolRules } from '../../../src/raft/index.ts';
-import { type Mutant, withRules } from './mutant.ts';
+import { changed, type Mutant, withNode, withRules } from './mutant.ts';
 
 const { quorumIndex, electionResult, waitsForStorage } = protocolRules;
 
@@ -92,6 +92,19 @@ export const ruleMutants: readonly Mutant[] = [
     bug: 'a leader commits entries that it loses in a crash',
     seedsMax: 50,
     parts: withRules({ ownAcknowledgedIndex: (_durableIndex, lastIndex) => lastIndex }),
+  },
+  {
+    name: 'count a proposal as durable when the log takes it',
+    bug: 'a leader commits entries that it loses in a crash',
+    seedsMax: 50,
+    parts: withNode((node) =>
+      changed(node, {
+        proposeStored(entry, isCacheable) {
+          node.proposeStored(entry, isCacheable);
+          node.onStored(entry.index, entry.term);
+        },
+      }),
+    ),
   },
   {
     name: 'respond before the write is durable',
