@@ -13,6 +13,8 @@ import type { Read } from './read.ts';
 /** A slower filter restarts on fewer offsets, so that the thread serves others and notices a timeout. */
 const SLICE_MS = 100;
 const SLICE_OFFSETS_MIN = 64;
+/** Work on terms costs each slice the same. So a slice may take this many times as long as one of the smallest. */
+const SLICE_GROWTH = 8;
 
 /** The read has to begin again with a new collector, because a part failed after some of it was counted. */
 export class StartAgain extends Error {}
@@ -32,6 +34,7 @@ export class PartReader {
   readonly #onInvalid: PartTools['onInvalid'];
   readonly #steps = new LongSteps();
   #sliceOffsets = Number.POSITIVE_INFINITY;
+  #sliceMs = SLICE_MS;
   #sliceEndMs = Number.POSITIVE_INFINITY;
   #mayRepeat = false;
 
@@ -66,7 +69,10 @@ export class PartReader {
       this.#mayRepeat = count > SLICE_OFFSETS_MIN;
       try {
         if (use(range)) this.covered.push(range);
-        if (performance.now() - startMs < SLICE_MS / 4) this.#sliceOffsets *= 2;
+        const tookMs = performance.now() - startMs;
+        if (!this.#mayRepeat) this.#sliceMs = Math.max(SLICE_MS, SLICE_GROWTH * tookMs);
+        if (tookMs < this.#sliceMs / 4)
+          this.#sliceOffsets *= Math.min(SLICE_GROWTH, Math.floor(this.#sliceMs / 2 / tookMs));
         from = range.to;
       } catch (error) {
         if (!(error instanceof Interrupted)) throw this.#failure(error, part.path);
@@ -85,7 +91,7 @@ export class PartReader {
 
   /** For work in `read` that comes before anything is changed. */
   repeatable<Result>(work: () => Result): Result {
-    if (this.#mayRepeat) this.#sliceEndMs = performance.now() + SLICE_MS;
+    if (this.#mayRepeat) this.#sliceEndMs = performance.now() + this.#sliceMs;
     try {
       return work();
     } finally {
