@@ -12,7 +12,7 @@ export interface Matches {
   readonly scores: Float32Array | undefined;
 }
 
-/** Those of some matches that rank above a hit. It may keep others too. */
+/** Returns the rows of `some` that rank above `hit`, and perhaps others. */
 export function rowsAbove({ sort }: SearchRequest, matches: Matches, some: Rows, hit: Ranked): Rows {
   let [better, tied] = [NO_ROWS, some];
   for (const [at, key] of sort.keys.entries()) {

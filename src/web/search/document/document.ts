@@ -41,7 +41,7 @@ export interface Document extends Place {
 export interface FieldNames {
   readonly name: string;
   readonly covers: NameTest;
-  /** It covers only its own name. */
+  /** Whether the field covers only its own name. */
   readonly isSingle?: boolean;
 }
 

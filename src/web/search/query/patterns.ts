@@ -28,7 +28,7 @@ export type Casing = 'exact' | 'any' | 'words';
 /** Letters of a prefix that narrow down stems. Each adds four words to the look-up. */
 const STEM_START_MAX = 10;
 
-/** Of the literal pieces of a pattern, this many narrow down the whole values that can match. */
+/** The number of literal pieces of a pattern that are used to narrow down its candidate values. */
 const PIECES_MAX = 4;
 /** A character of an outline at which every analyzer ends a word. */
 const SEPARATOR = /[^\p{Cc}\w.:',;]/u;

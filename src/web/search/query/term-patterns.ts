@@ -114,7 +114,7 @@ function mayBeginWithOther(expression: Expression): boolean {
 interface EditState {
   /** By the length of a beginning of the word: its distance. */
   readonly row: readonly number[];
-  /** The same if the next character completes a transposition. */
+  /** The distances if the next character completes a transposition. */
   readonly swaps: readonly number[];
   /** The number of characters so far, up to the length of the prefix. */
   readonly depth: number;

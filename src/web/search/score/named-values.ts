@@ -61,7 +61,7 @@ export class NamedValues {
     return sums;
   }
 
-  /** Those of the rows that have a term, or the word of a boolean. */
+  /** Returns the rows that have `term`, as a word or as the value of a boolean. */
   rowsWith(term: string, rows: Rows): Rows {
     if (term.startsWith(VALUE_MARK))
       return unionOf(
