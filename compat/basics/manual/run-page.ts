@@ -10,6 +10,8 @@ import { contradiction, type Example, occupiesTerminal, startsServer } from './e
 const DEFAULT_SERVER: Example = { line: 1, commands: 'chronik-server\n' };
 /** The kernel ends all processes of a PID namespace with its first one, and that one ends with `unshare`. */
 const NAMESPACES = ['--map-root-user', '--net', '--pid', '--fork', '--mount-proc', '--kill-child'];
+/** The pages run beside other checks, and below their priority. A search that went lower still could time out. */
+const NODE_OPTIONS = `--require=${JSON.stringify(join(repositoryRoot, 'test/one-priority.cjs'))}`;
 
 export interface PageRun {
   /** An empty folder for the page's files and output. */
@@ -30,7 +32,7 @@ export async function runPage(page: string, ofPage: readonly Example[], run: Pag
   const PATH = [join(repositoryRoot, 'bin'), dirname(process.execPath), process.env['PATH']].join(delimiter);
   const shell = spawn('unshare', [...NAMESPACES, 'bash', '../page.sh'], {
     cwd: work,
-    env: { PATH, HOME: home, TMPDIR: home, LANG: 'C.UTF-8' },
+    env: { PATH, HOME: home, TMPDIR: home, LANG: 'C.UTF-8', NODE_OPTIONS },
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   const kill = (): void => void shell.kill('SIGKILL');
