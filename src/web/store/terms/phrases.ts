@@ -1,7 +1,7 @@
 // Finds phrases by the positions of their terms.
 import { type PhraseWord, sloppyCount } from '../../values/index.ts';
 import { grown } from '../columns/texts.ts';
-import type { Frequencies, Postings } from './postings.ts';
+import type { Frequencies, Occurrences, Postings } from './postings.ts';
 import { bothSets, NO_TEXTS, newTextSet, type TextSet, textsInSet } from './text-sets.ts';
 
 /** Up to this many positions are sorted by insertion. */
@@ -9,7 +9,7 @@ const INSERTED_MAX = 32;
 
 export const NO_FREQUENCIES: Frequencies = { texts: new Int32Array(0), counts: undefined };
 
-/** A position in a phrase, with the terms that fit there: one, or those that have a prefix. */
+/** A position in a phrase, with the terms that fit there: one, or in the last slot those that have a prefix. */
 export interface Slot {
   readonly at: number;
   readonly postings: readonly Postings[];
@@ -23,21 +23,67 @@ export function phraseIn(
   tick: (count: number) => void,
 ): Frequencies {
   let candidates: TextSet | undefined;
-  const rarestFirst = [...new Set(slots.map((slot) => slot.postings))].sort(([a], [b]) => a!.count - b!.count);
-  for (const postings of rarestFirst) {
-    const own = postings.reduce((set, each) => each.addTo(set), newTextSet(textCount));
+  const rarestFirst = slots.toSorted((a, b) => a.postings[0]!.count - b.postings[0]!.count);
+  for (const postings of new Set(rarestFirst.map((slot) => slot.postings))) {
+    const own =
+      postings.length === 1
+        ? postings[0]!.textSet()
+        : postings.reduce((set, each) => each.addTo(set), newTextSet(textCount));
     candidates = candidates === undefined ? own : bothSets(candidates, own);
     if (candidates === NO_TEXTS) return NO_FREQUENCIES;
   }
-  const texts = textsInSet(candidates!);
-  const [start, ...others] = slots.map(({ at, postings }) =>
-    postings.length === 1 ? (postings[0]!.onlyPosition ?? Number.NaN) - at : Number.NaN,
-  );
-  if (slop === 0 && start! >= 0 && others.every((each) => each === start)) return { texts, counts: undefined };
+  return slop === 0 ? exactPhrase(rarestFirst, candidates!, tick) : sloppyPhrase(slots, slop, candidates!, tick);
+}
+
+function onlyPositionOf({ postings }: Slot): number | undefined {
+  return postings.length === 1 ? postings[0]!.onlyPosition : undefined;
+}
+
+/** Lists the occurrences of one slot, and keeps those that each other slot has beside it. */
+function exactPhrase(slots: readonly Slot[], candidates: TextSet, tick: (count: number) => void): Frequencies {
+  const texts = textsInSet(candidates);
+  const first =
+    slots.find(({ postings }) => postings.length > 1) ??
+    slots.find((slot) => onlyPositionOf(slot) !== undefined) ??
+    slots[0]!;
+  const start = (onlyPositionOf(first) ?? Number.NaN) - first.at;
+  const open = slots.filter((slot) => slot !== first && onlyPositionOf(slot) !== start + slot.at);
+  if (open.length === 0 && start >= 0) return { texts, counts: undefined };
+  const found = new SlotPositions(first, candidates, texts, undefined);
+  for (const { at, postings } of open) {
+    tick(1 + (found.count >> 6));
+    postings[0]!.narrow(found, at - first.at);
+    if (found.count === 0) return NO_FREQUENCIES;
+  }
+  return frequenciesOf(found, first.at);
+}
+
+/** Leaves out positions before `positionMin`, where a phrase that begins with any term has no room. */
+function frequenciesOf({ texts, positions, count }: Occurrences, positionMin: number): Frequencies {
+  let counts: Float64Array | undefined;
+  let kept = 0;
+  for (let at = 0; at < count; at++) {
+    if (positions[at]! < positionMin) continue;
+    if (kept === 0 || texts[at] !== texts[kept - 1]) texts[kept++] = texts[at]!;
+    else {
+      counts ??= new Float64Array(count).fill(1);
+      counts[kept - 1]!++;
+    }
+  }
+  return { texts: texts.subarray(0, kept), counts: counts?.subarray(0, kept) };
+}
+
+function sloppyPhrase(
+  slots: readonly Slot[],
+  slop: number,
+  candidates: TextSet,
+  tick: (count: number) => void,
+): Frequencies {
+  const texts = textsInSet(candidates);
   const decoded = new Map<Slot['postings'], SlotPositions>();
   const words = slots.map((slot) => {
     tick(texts.length >> 4);
-    const word = new SlotPositions(slot, candidates!, texts, decoded.get(slot.postings));
+    const word = new SlotPositions(slot, candidates, texts, decoded.get(slot.postings));
     decoded.set(slot.postings, word);
     return word;
   });
@@ -46,7 +92,7 @@ export function phraseIn(
   for (let index = 0; index < texts.length; index++) {
     if (index % 64 === 0 || words.length > 64) tick(words.length);
     for (let at = 0; at < words.length; at++) words[at]!.seek(texts[index]!);
-    const count = slop === 0 ? exactCount(words) : sloppyCount(words, slop);
+    const count = sloppyCount(words, slop);
     if (count === 0) continue;
     texts[found] = texts[index]!;
     counts[found++] = count;
@@ -55,28 +101,28 @@ export function phraseIn(
 }
 
 /** The occurrences of a slot's terms in the candidates. `from` and `to` are those of the text that was sought last. */
-class SlotPositions implements PhraseWord {
+class SlotPositions implements PhraseWord, Occurrences {
   readonly at: number;
   positions: Int32Array;
   from = 0;
   to = 0;
-  #texts: Int32Array;
-  #count = 0;
+  texts: Int32Array;
+  count = 0;
 
   /** `same`: an earlier slot with the same postings. */
   constructor({ at, postings }: Slot, candidates: TextSet, texts: Int32Array, same: SlotPositions | undefined) {
     this.at = at;
     if (same !== undefined) {
-      [this.positions, this.#texts, this.#count] = [same.positions, same.#texts, same.#count];
+      [this.positions, this.texts, this.count] = [same.positions, same.texts, same.count];
       return;
     }
     this.positions = new Int32Array(texts.length);
-    this.#texts = new Int32Array(texts.length);
+    this.texts = new Int32Array(texts.length);
     const only = postings.length === 1 ? postings[0]!.onlyPosition : undefined;
     if (only !== undefined) {
       this.positions.fill(only);
-      this.#texts.set(texts);
-      this.#count = texts.length;
+      this.texts.set(texts);
+      this.count = texts.length;
       return;
     }
     for (const each of postings) each.eachOccurrence(candidates, this);
@@ -84,36 +130,36 @@ class SlotPositions implements PhraseWord {
   }
 
   visit(text: number, position: number): void {
-    if (this.#count === this.positions.length) {
+    if (this.count === this.positions.length) {
       this.positions = grown(this.positions);
-      this.#texts = grown(this.#texts);
+      this.texts = grown(this.texts);
     }
-    this.#texts[this.#count] = text;
-    this.positions[this.#count++] = position;
+    this.texts[this.count] = text;
+    this.positions[this.count++] = position;
   }
 
   /** Each candidate must be sought, in ascending order. */
   seek(text: number): void {
     let to = this.to;
     this.from = to;
-    while (to < this.#count && this.#texts[to] === text) to++;
+    while (to < this.count && this.texts[to] === text) to++;
     this.to = to;
   }
 
   /** A counting sort by text. The few positions of each are then in the order of their terms. */
   #sort(textCount: number): void {
-    const [texts, positions, count] = [this.#texts, this.positions, this.#count];
+    const [texts, positions, count] = [this.texts, this.positions, this.count];
     const starts = new Int32Array(textCount + 1);
     for (let at = 0; at < count; at++) starts[texts[at]! + 1]!++;
     for (let text = 1; text < textCount; text++) starts[text]! += starts[text - 1]!;
-    [this.#texts, this.positions] = [new Int32Array(count), new Int32Array(count)];
+    [this.texts, this.positions] = [new Int32Array(count), new Int32Array(count)];
     for (let at = 0; at < count; at++) {
       const place = starts[texts[at]!]!++;
-      this.#texts[place] = texts[at]!;
+      this.texts[place] = texts[at]!;
       this.positions[place] = positions[at]!;
     }
     for (let from = 0, to = 0; from < count; from = to) {
-      to = starts[this.#texts[from]!]!;
+      to = starts[this.texts[from]!]!;
       sortRange(this.positions, from, to);
     }
   }
@@ -128,20 +174,4 @@ function sortRange(numbers: Int32Array, from: number, to: number): void {
       for (; at > from && numbers[at - 1]! > number; at--) numbers[at] = numbers[at - 1]!;
       numbers[at] = number;
     }
-}
-
-function exactCount(words: readonly SlotPositions[]): number {
-  const first = words[0]!;
-  let count = 0;
-  for (let index = first.from; index < first.to; index++) {
-    const start = first.positions[index]! - first.at;
-    let isAligned = start >= 0;
-    for (let next = 1; isAligned && next < words.length; next++) {
-      const word = words[next]!;
-      while (word.from < word.to && word.positions[word.from]! < start + word.at) word.from++;
-      isAligned = word.from < word.to && word.positions[word.from] === start + word.at;
-    }
-    if (isAligned) count++;
-  }
-  return count;
 }

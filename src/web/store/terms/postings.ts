@@ -1,6 +1,6 @@
 // Decodes the postings of a term: see format.ts.
 import { isBitmap, OVERFLOW } from './format.ts';
-import { newTextSet, type TextSet, textsInSet } from './text-sets.ts';
+import { bitCount, newTextSet, type TextSet, textsInSet } from './text-sets.ts';
 
 /** How often a term or a phrase occurs in the texts that have it. */
 export interface Frequencies {
@@ -8,6 +8,13 @@ export interface Frequencies {
   readonly texts: Int32Array;
   /** For each of `texts`; undefined if each has it once. */
   readonly counts: Float64Array | undefined;
+}
+
+/** The first `count` pairs of a text and a position, in ascending order. */
+export interface Occurrences {
+  readonly texts: Int32Array;
+  readonly positions: Int32Array;
+  count: number;
 }
 
 /** Reads varints one after the other. */
@@ -32,6 +39,15 @@ export class Varints {
   }
 }
 
+/** Finds the positions of a term in any text, without reading those of the texts before it. */
+interface Places {
+  readonly set: TextSet;
+  /** By cell of `set`: the number of texts before it. */
+  readonly ranks: Int32Array;
+  /** For each text of the term: where its overflow is in the block, if it has one. */
+  readonly overflows: Int32Array;
+}
+
 /** The postings of a term, as places in its block. Callers must not change what it returns. */
 export class Postings {
   readonly #block: Uint8Array;
@@ -49,6 +65,7 @@ export class Postings {
   #decodedBytes = 0;
   #set: TextSet | undefined;
   #frequencies: Frequencies | undefined;
+  #places: Places | undefined;
 
   constructor(
     block: Uint8Array,
@@ -164,9 +181,83 @@ export class Postings {
     }
   }
 
+  /** Keeps the occurrences that have this term `distance` positions behind them. Each of their texts must have the term. */
+  narrow(found: Occurrences, distance: number): void {
+    const only = this.onlyPosition;
+    found.count =
+      only === undefined
+        ? keepFollowed(found, distance, this.#block, this.#positionsAt, this.#knownPlaces())
+        : keepAt(found, only - distance);
+  }
+
+  #knownPlaces(): Places {
+    if (this.#places !== undefined) return this.#places;
+    const set = this.textSet();
+    const overflows = new Int32Array(this.#overflowAt < 0 ? 0 : this.count);
+    findOverflows(overflows, this.#positionsAt, new Varints(this.#block, this.#overflowAt));
+    const places = { set, ranks: ranksOf(set), overflows };
+    if (this.#mayKeep(set.byteLength + overflows.byteLength)) this.#places = places;
+    return places;
+  }
+
   #bitmap(): Uint8Array {
     return this.#block.subarray(this.#textsAt, this.#positionsAt);
   }
+}
+
+function ranksOf(set: TextSet): Int32Array {
+  const ranks = new Int32Array(set.length);
+  for (let cell = 1; cell < set.length; cell++) ranks[cell] = ranks[cell - 1]! + bitCount(set[cell - 1]!);
+  return ranks;
+}
+
+function findOverflows(overflows: Int32Array, positionsAt: number, overflow: Varints): void {
+  for (let index = 0; index < overflows.length; index++) {
+    if (overflow.bytes[positionsAt + index] !== OVERFLOW) continue;
+    overflows[index] = overflow.at;
+    for (let left = overflow.next(); left > 0; left--) overflow.next();
+  }
+}
+
+function keepAt({ texts, positions, count }: Occurrences, position: number): number {
+  let kept = 0;
+  for (let at = 0; at < count; at++) {
+    const own = positions[at]!;
+    texts[kept] = texts[at]!;
+    positions[kept] = own;
+    kept += Number(own === position);
+  }
+  return kept;
+}
+
+function keepFollowed(
+  { texts, positions, count }: Occurrences,
+  distance: number,
+  block: Uint8Array,
+  positionsAt: number,
+  { set, ranks, overflows }: Places,
+): number {
+  const overflow = new Varints(block, 0);
+  let kept = 0;
+  for (let at = 0; at < count;) {
+    const text = texts[at]!;
+    const index = ranks[text >> 5]! + bitCount(set[text >> 5]! & ~(-1 << text));
+    let position = block[positionsAt + index]!;
+    let left = 0;
+    if (position === OVERFLOW) {
+      overflow.at = overflows[index]!;
+      left = overflow.next() - 1;
+      position = overflow.next();
+    }
+    do {
+      const own = positions[at]!;
+      for (; left > 0 && position < own + distance; left--) position += overflow.next();
+      texts[kept] = text;
+      positions[kept] = own;
+      kept += Number(position === own + distance);
+    } while (++at < count && texts[at] === text);
+  }
+  return kept;
 }
 
 function addSet(set: TextSet, other: TextSet): void {
