@@ -6,7 +6,7 @@ import type { PoolRead, ReadPool } from './pool.ts';
 import { divided, rounds, SHORT_OFFSETS } from './ranges.ts';
 
 /** With fewer offsets, another thread costs more than it saves. */
-export const SHARE_OFFSETS_MIN = 400_000;
+export const SHARE_OFFSETS_MIN = 1_000_000;
 
 export interface TopicRead<Result>
   extends Omit<PoolRead, 'source' | 'user' | 'thread'>,
