@@ -44,7 +44,9 @@ export class Automaton {
   readonly #accepts: boolean[] = [];
   readonly #byName = new Map<string, number>();
 
-  readonly #byAlphabet = new Map<number, boolean>();
+  /** By alphabet, and then by state. */
+  readonly #reaches = new Map<number, Map<number, boolean>>();
+  #searches = 0;
 
   constructor(pattern: TermPattern) {
     this.#pattern = pattern;
@@ -91,14 +93,14 @@ export class Automaton {
     if (from === DEAD) return false;
     // Blocks of words each have another alphabet, with most of the letters. Those of ids have a few small ones.
     if (alphabet >= ALPHABET_BITS[0x80]! || bitCount(alphabet) > LETTERS_MAX) return true;
-    const key = alphabet * STATES_MAX + from;
-    const known = this.#byAlphabet.get(key);
-    if (known !== undefined || this.#byAlphabet.size === SEARCHES_MAX) return known ?? true;
-    const bytes = ASCII.filter((byte) => (ALPHABET_BITS[byte]! & alphabet) !== 0);
-    return this.#byAlphabet.getOrInsert(key, this.#reachesAcceptance(from, bytes));
+    const known = this.#reaches.get(alphabet)?.get(from);
+    if (known !== undefined || this.#searches === SEARCHES_MAX) return known ?? true;
+    this.#searches++;
+    return this.#reaches.getOrInsert(alphabet, new Map()).getOrInsert(from, this.#reachesAcceptance(from, alphabet));
   }
 
-  #reachesAcceptance(from: number, bytes: readonly number[]): boolean {
+  #reachesAcceptance(from: number, alphabet: number): boolean {
+    const bytes = ASCII.filter((byte) => (ALPHABET_BITS[byte]! & alphabet) !== 0);
     const reached = new Set([from]);
     for (const state of reached) {
       if (state === DEAD) continue;
