@@ -1,18 +1,13 @@
 import type { Leaf } from '../../values/index.ts';
 import type { Document } from '../document/document.ts';
 import type { Field } from '../document/field.ts';
+import { NO_MATCH, type UnitScores, unitScores } from '../score/unit-scores.ts';
 import { NO_ROWS, type Rows } from '../table/rows.ts';
 import { GapError, type Table } from '../table/table.ts';
 import type { LeafTest } from '../table/vector.ts';
 import { ALL, maybe, NONE, type Prefilter, UNKNOWN } from './prefilter.ts';
 
-/** The score of a document that does not match. Scores are 0 or more. */
-export const NO_MATCH = -1;
-
-/** 0 for {@link NO_MATCH}. It has no branch, which the processor could not predict. */
-export function orZero(score: number): number {
-  return 0.5 * score + 0.5 * Math.abs(score);
-}
+export { NO_MATCH };
 
 /** Words to highlight. */
 export interface Mark {
@@ -30,8 +25,8 @@ export interface ColumnScore {
   readonly ofRows: (table: Table, rows: Rows) => Float64Array;
   /** `ofRows` also takes rows that do not match, and gives them {@link NO_MATCH}. */
   readonly findsMatches?: boolean;
-  /** Adds the scores of those of the rows that match to their sums, which saves an array. */
-  readonly addTo?: (sums: Float64Array, table: Table, rows: Rows) => void;
+  /** Exactly the matches of the whole table. Undefined unless postings give them. */
+  readonly ofUnits?: (table: Table) => UnitScores | undefined;
   /** No row of the table has a higher score. {@link NO_MATCH} only if none matches. */
   readonly ceiling: (table: Table) => number;
 }
@@ -94,6 +89,10 @@ export function scoreRows(clause: Clause, table: Table, rows: Rows): Float64Arra
   const all = new Float64Array(rows.length).fill(NO_MATCH);
   for (let at = 0, next = 0; next < found.length; at++) if (rows[at] === found[next]) all[at] = own[next++]!;
   return all;
+}
+
+export function unitsOf({ score }: Clause, table: Table): UnitScores | undefined {
+  return score.columns?.ofUnits?.(table);
 }
 
 export function ceilingOf({ score }: Clause, table: Table): number {
@@ -159,6 +158,10 @@ export function boosted(clause: Clause, boost: number): Clause {
   const score = withColumns((document) => times(clause.score(document)), {
     ofRows: (table, rows) => scoreMatches(clause, table, rows).map(times),
     findsMatches: clause.score.columns?.findsMatches === true,
+    ofUnits(table) {
+      const plain = unitsOf(clause, table);
+      return plain && unitScores(plain.column, plain.units, plain.scores.map(times));
+    },
     ceiling: (table) => Math.min(Number.MAX_VALUE, times(ceilingOf(clause, table))),
   });
   const { prefilter, select, field, marks } = clause;

@@ -1,6 +1,7 @@
 import type { Document } from '../document/document.ts';
 import { SearchError } from '../request/search-error.ts';
-import { NO_ROWS, type Rows, union, without } from '../table/rows.ts';
+import { add, bytesOfUnits, gather, orZero, sumOfUnits, type UnitScores } from '../score/unit-scores.ts';
+import { NO_ROWS, type Rows, union, unionOf, without } from '../table/rows.ts';
 import type { Table } from '../table/table.ts';
 import {
   type Clause,
@@ -10,10 +11,10 @@ import {
   everything,
   NO_MATCH,
   NOTHING,
-  orZero,
   scoreMatches,
   scoreRows,
   selectRows,
+  unitsOf,
   withColumns,
 } from './clause.ts';
 import { ALL, and, not, or, type Prefilter } from './prefilter.ts';
@@ -49,9 +50,22 @@ function atLeast(clauses: readonly Clause[], min: number): Clause {
     if (isAll) return allOf(clauses, table, rows);
     return min === 1 ? anyOf(clauses, table, rows) : someOf(clauses, min, table, rows);
   };
+  // The same list can have another minimum in another clause.
+  const own = [...clauses];
+  const sumIn = (table: Table): UnitScores | undefined => sumOfClauses(own, Math.max(1, min), table);
   const columns: ColumnScore = {
-    ofRows: (table, rows) => sumOf(clauses, isAll ? scoreMatches : scoreRows, table, rows),
+    ofRows(table, rows) {
+      const sum = sumIn(table);
+      if (sum === undefined) return sumOf(clauses, isAll ? scoreMatches : scoreRows, table, rows);
+      const scores = new Float64Array(rows.length);
+      gather(scores, table, rows, sum, add);
+      return scores;
+    },
+    // Without a minimum, the other rows match too.
+    ofUnits: (table) => (min === 0 ? undefined : sumIn(table)),
     ceiling(table) {
+      const sum = sumIn(table);
+      if (sum !== undefined) return min === 0 ? orZero(sum.max) : sum.max;
       const ceilings = clauses.map((clause) => ceilingOf(clause, table)).filter((each) => each !== NO_MATCH);
       return ceilings.length < min ? NO_MATCH : ceilings.reduce((sum, each) => sum + each, 0);
     },
@@ -73,12 +87,18 @@ function byTerms(clauses: readonly Clause[], prefilter: Prefilter, select: Selec
   const isSame = ({ field: other }: Clause): boolean =>
     other?.name === field!.name && other.isSingle === field!.isSingle;
   if (field === undefined || !clauses.every(isSame)) return { select };
+  // Then it does not matter that a row can have several texts, in a list or under several names.
+  const isOfOneText =
+    prefilter.kind === 'or' && prefilter.of.every(({ kind }) => kind === 'words' || kind === 'pattern');
   return {
     field,
     select(table, rows) {
       const found = table.onlyTexts(field)?.selectByTerms(prefilter, rows);
-      if (found === undefined) return select(table, rows);
-      return found.doubtful.length === 0 ? found.sure : union(found.sure, select(table, found.doubtful));
+      if (found !== undefined)
+        return found.doubtful.length === 0 ? found.sure : union(found.sure, select(table, found.doubtful));
+      const vectors = isOfOneText && !table.lacks(field) ? table.vectorsOf(field) : undefined;
+      if (vectors?.every(({ hasTerms }) => hasTerms) !== true) return select(table, rows);
+      return unionOf(vectors.map((vector) => vector.selectByTerms(prefilter, rows).sure));
     },
   };
 }
@@ -104,14 +124,21 @@ function someOf(clauses: readonly Clause[], min: number, table: Table, rows: Row
   return rows.filter((row) => counts[row]! >= min);
 }
 
+/** Computed once for a table, also if it is read in slices. Its highest score is a far lower ceiling than the sum of theirs. */
+function sumOfClauses(clauses: readonly Clause[], min: number, table: Table): UnitScores | undefined {
+  const compute = () => [sumOfUnits(table, clauses, (clause) => unitsOf(clause, table), min)];
+  return table.remember(clauses, table, compute, ([sum]) => (sum === undefined ? 0 : bytesOfUnits(sum)))[0];
+}
+
 /** Adds in the order of the clauses, as the score of a document does. */
 function sumOf(clauses: readonly Clause[], scoresOf: typeof scoreRows, table: Table, rows: Rows): Float64Array {
   const sums = new Float64Array(rows.length);
   for (const clause of clauses) {
-    const addTo = clause.score.columns?.addTo;
-    addTo?.(sums, table, rows);
-    const scores = addTo === undefined ? scoresOf(clause, table, rows) : undefined;
+    table.tick(rows.length >> 6);
+    const found = unitsOf(clause, table);
+    const scores = found === undefined ? scoresOf(clause, table, rows) : undefined;
     if (scores !== undefined) addScores(sums, scores);
+    else if (found !== undefined && found.units.length > 0) gather(sums, table, rows, found, add);
   }
   return sums;
 }
@@ -246,9 +273,10 @@ export function boolClause(parts: BoolParts): Clause {
     ...(should.length === 0 ? [] : [wanted.prefilter]),
   ];
   const required = must.length === 0 ? everything(0) : atLeast(must, must.length);
-  const scored = should.length === 0 ? required : atLeast([required, wanted], 2);
+  const scored = should.length === 0 ? required : must.length === 0 ? wanted : atLeast([required, wanted], 2);
   const columns: ColumnScore = {
     ofRows: (table, rows) => scoreMatches(scored, table, rows),
+    ofUnits: (table) => (filter.length + mustNot.length === 0 ? unitsOf(scored, table) : undefined),
     ceiling: (table) => ceilingOf(scored, table),
   };
   const positive = must.length === 0 && should.length > 0 ? wanted : shouldMin === 0 ? required : scored;

@@ -11,7 +11,6 @@ import {
   type Terms,
   type TextSet,
   textSetOf,
-  textsInSet,
 } from '../../store/index.ts';
 import { VALUE_MARK } from '../../values/index.ts';
 import type { Prefilter, WordsPrefilter } from '../query/prefilter.ts';
@@ -42,8 +41,18 @@ export class TermMatcher {
     this.#remember = remember;
   }
 
+  /** Each slice of a table and each bucket asks again, and a list can have thousands of words. */
+  matches(prefilter: Prefilter): TextMatches {
+    if (prefilter.kind !== 'and' && prefilter.kind !== 'or' && prefilter.kind !== 'atLeast') return this.#of(prefilter);
+    return this.#remember(
+      prefilter,
+      () => this.#of(prefilter),
+      ({ possible, sure }) => possible.byteLength + sure.byteLength,
+    );
+  }
+
   /** The result may be wrong for the texts of `known`, which match anyway. */
-  matches(prefilter: Prefilter, known = NO_TEXTS): TextMatches {
+  #of(prefilter: Prefilter, known = NO_TEXTS): TextMatches {
     switch (prefilter.kind) {
       case 'none':
         return exactly(NO_TEXTS);
@@ -52,7 +61,7 @@ export class TermMatcher {
       case 'words':
         return exactly(this.#withWords(prefilter));
       case 'maybe':
-        return { possible: this.matches(prefilter.of, known).possible, sure: NO_TEXTS };
+        return { possible: this.#of(prefilter.of, known).possible, sure: NO_TEXTS };
       case 'and':
         return this.#all(prefilter.of, known);
       case 'or':
@@ -113,10 +122,10 @@ export class TermMatcher {
   }
 
   #all(parts: readonly Prefilter[], known: TextSet): TextMatches {
-    let found = this.matches(parts[0]!, known);
+    let found = this.#of(parts[0]!, known);
     for (const part of parts.slice(1)) {
       if (setWithout(found.possible, known) === NO_TEXTS) return exactly(NO_TEXTS);
-      found = joined(found, this.matches(part, known), bothSets);
+      found = joined(found, this.#of(part, known), bothSets);
     }
     return found;
   }
@@ -130,27 +139,36 @@ export class TermMatcher {
     }
     let found = exactly(set);
     for (const part of parts)
-      if (!isSingleTerm(part)) found = joined(found, this.matches(part, eitherSet(known, found.sure)), eitherSet);
+      if (!isSingleTerm(part)) found = joined(found, this.#of(part, eitherSet(known, found.sure)), eitherSet);
     return found;
   }
 
   #some(parts: readonly Prefilter[], min: number): TextMatches {
     const { textCount } = this.terms;
-    const [counts, sure] = [new Uint16Array(textCount), newTextSet(textCount)];
+    // Each text has a counter with one bit in each of these sets. It begins so that it overflows at `min`.
+    const width = 32 - Math.clz32(min);
+    const digits = Array.from({ length: width }, (_, at) => newTextSet(textCount).fill(-((-min >> at) & 1)));
+    const sure = newTextSet(textCount);
     let doubts = NO_TEXTS;
     for (const part of parts) {
-      const found = this.matches(part);
-      countTexts(textsInSet(found.sure), counts, min, sure);
+      const found = this.#of(part);
+      countTexts(found.sure, digits, sure);
       doubts = eitherSet(doubts, setWithout(found.possible, found.sure));
     }
     return { possible: eitherSet(sure, doubts), sure };
   }
 }
 
-function countTexts(texts: Int32Array, counts: Uint16Array, min: number, found: TextSet): void {
-  for (let at = 0; at < texts.length; at++) {
-    const text = texts[at]!;
-    found[text >> 5]! |= Number(++counts[text]! === min) << text;
+function countTexts(texts: TextSet, digits: readonly TextSet[], overflown: TextSet): void {
+  for (let cell = 0; cell < texts.length; cell++) {
+    let carry = texts[cell]!;
+    for (let at = 0; carry !== 0 && at < digits.length; at++) {
+      const digit = digits[at]!;
+      const before = digit[cell]!;
+      digit[cell] = before ^ carry;
+      carry &= before;
+    }
+    overflown[cell]! |= carry;
   }
 }
 

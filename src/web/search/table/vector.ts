@@ -312,7 +312,7 @@ export class Vector {
     );
   }
 
-  /** The rows that match by their terms, and those that the terms leave in doubt. Only if it `hasPlainTexts` and `hasTerms`. */
+  /** The rows that match by their terms, and those that the terms leave in doubt. Only if it `hasTerms`. */
   selectByTerms(prefilter: Prefilter, rows: Rows): { readonly sure: Rows; readonly doubtful: Rows } {
     const { possible, sure } = this.#termMatcher.matches(prefilter);
     return { sure: this.rowsWith(sure, rows), doubtful: this.rowsWith(setWithout(possible, sure), rows) };
