@@ -52,7 +52,7 @@ function cluster(...topics: TopicImage[]) {
       listener({ kind: 'configs-changed', resourceType: 2, resourceName: changed.name });
   };
   return {
-    searchable: new SearchableTopics(NODE, null, { metadata, partitions, logs, config }),
+    searchable: new SearchableTopics(NODE, null, { metadata, partitions, logs, config, tiering: undefined }),
     config,
     change,
     status,
@@ -78,6 +78,7 @@ test('topics with searchable=true and a replica on this node are indexed', () =>
     revision: '0.0',
     isExact: true,
     isCompacted: false,
+    objects: undefined,
     hasIds: false,
     readable: { from: 3, to: 9 },
     analyzer: 'standard',

@@ -77,6 +77,12 @@ export const serverSettings: readonly Setting[] = [
     'Port of the console, search, SQL and the schema registry; -1: none. If not set: kafka.port + 2000.',
     port,
   ),
+  long(
+    'search.disk.bytes',
+    -1,
+    'Disk space for the search indexes and vectors of this node, which never take more than half of the disk; -1: no other limit. Beyond it, the oldest records leave the index, or stay only in the object store if their topic is tiered.',
+    { min: -1 },
+  ),
   int('postgres.port', -1, 'Port for SQL in PostgreSQL’s protocol, such as 5432; -1: none.', port),
   string('log.level', 'info', 'Lowest level that is logged.', {
     choices: ['trace', 'debug', 'info', 'warn', 'error', 'fatal', 'silent'],

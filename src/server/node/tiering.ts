@@ -5,10 +5,13 @@ import type { AttachedSources, OwnedStore } from '../../disaster-recovery/index.
 import type { LogManagerOptions } from '../../log/index.ts';
 import { GENERATIONS_SKIPPED, type Metadata, storeTokenOf, tableNextOffset } from '../../metadata/index.ts';
 import type { ObjectStore } from '../../object-store/index.ts';
-import type { PartitionMetric, ReplicaManager } from '../../replication/index.ts';
-import type { PointServices } from '../../tiering/index.ts';
+import type { Partition, PartitionMetric, ReplicaManager } from '../../replication/index.ts';
+import type { PointServices, UploadSettings } from '../../tiering/index.ts';
+import type { PartObjects } from '../../web/api/index.ts';
 import { openRemoteReads } from '../web/remote-reads.ts';
 import { openConfiguredStore, openOtherStore } from './object-store.ts';
+import { sweepParts } from './part-sweep.ts';
+import { TieredParts } from './tiered-parts.ts';
 
 export interface TieringDependencies {
   readonly config: ServerConfig;
@@ -52,6 +55,8 @@ export interface Tiering {
   copy(node: TieredNode): () => Promise<void>;
   /** Upload progress of the topic's partitions that the node leads. Empty before `copy` is called. */
   copyStates(topic: string): Promise<readonly UploadState[]>;
+  /** Where the store has the parts of a partition's search index. */
+  partObjects(partition: Partition): PartObjects | undefined;
   /** Closes the stores; remote records can be read until then. */
   close(): Promise<void>;
 }
@@ -65,7 +70,8 @@ export async function openTiering(dependencies: TieringDependencies): Promise<Ti
   const configured = objectStore === undefined ? await openConfiguredStore(dependencies) : undefined;
   const store = objectStore ?? configured?.store;
   if (store === undefined) return undefined;
-  const { UploadStates, uploadFamilies, uploadPartitionMetrics, NodeUploader } = await import('../../tiering/index.ts');
+  const tiering = await import('../../tiering/index.ts');
+  const { UploadStates, uploadFamilies, uploadPartitionMetrics, NodeUploader } = tiering;
   const { AttachedSources } = await import('../../disaster-recovery/index.ts');
   const sources = new AttachedSources(
     dependencies.openOtherStore ?? ((url) => openOtherStore(url, { config, clock, random })),
@@ -74,8 +80,10 @@ export async function openTiering(dependencies: TieringDependencies): Promise<Ti
   const families: MetricFamily[] = [...reads.families(), ...(configured?.families ?? [])];
   let copyStates: Tiering['copyStates'] = async () => [];
   let health: { readonly failure: string | undefined } | undefined;
+  const parts = new TieredParts(tiering.partitionPrefix);
   return {
     store,
+    partObjects: (partition) => parts.of(partition),
     failure: () => health?.failure,
     sources,
     openRemote: (id, head) => reads.open(id, head),
@@ -92,12 +100,7 @@ export async function openTiering(dependencies: TieringDependencies): Promise<Ti
         random,
         logger,
         partitions: () => (mayCopy() ? partitions.all() : []),
-        settings: () => ({
-          intervalMs: config.number('remote.log.manager.task.interval.ms'),
-          partitionsMax: config.number('remote.log.manager.copier.thread.pool.size'),
-          bytesPerSecondMax: config.share('remote.log.manager.copy.max.bytes.per.second'),
-          orphanSearchMs: config.number('remote.log.manager.orphan.search.interval.ms'),
-        }),
+        settings: () => uploadSettings(config),
         confirmSettings,
         confirmedMs,
         neededFrom: ({ topicId, partition, settings }) =>
@@ -120,13 +123,26 @@ export async function openTiering(dependencies: TieringDependencies): Promise<Ti
       copyStates = (topic) =>
         states.of((metadata.topic(topic)?.partitions ?? []).flatMap((_, index) => partitions.get(topic, index) ?? []));
       copier.start();
-      return () => copier.close();
+      parts.mayCopy = mayCopy;
+      const swept = () => (ownedStore.isStarting ? [] : parts.swept(partitions, metadata, config));
+      const orphanSearchMs = (): number => uploadSettings(config).orphanSearchMs;
+      const sweep = sweepParts({ store: ownedStore, partitions: swept, orphanSearchMs, clock, logger });
+      return async () => void (await Promise.all([copier.close(), sweep.close()]));
     },
     async close() {
       await reads.close();
       await sources.close();
       await configured?.store.close();
     },
+  };
+}
+
+function uploadSettings(config: ServerConfig): UploadSettings {
+  return {
+    intervalMs: config.number('remote.log.manager.task.interval.ms'),
+    partitionsMax: config.number('remote.log.manager.copier.thread.pool.size'),
+    bytesPerSecondMax: config.share('remote.log.manager.copy.max.bytes.per.second'),
+    orphanSearchMs: config.number('remote.log.manager.orphan.search.interval.ms'),
   };
 }
 

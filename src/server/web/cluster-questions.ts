@@ -23,7 +23,7 @@ export interface QuestionSources {
   readonly groups: Pick<GroupCoordinator, 'commitTimes' | 'emptiedGroups' | 'joins'>;
   readonly lagSamples: (group: string) => readonly LagSample[];
   readonly searchable: Pick<SearchableTopics, 'describe' | 'list' | 'led' | 'vectorTopics' | 'vectorTroubles'>;
-  readonly tiering: Pick<Tiering, 'copyStates'> | undefined;
+  readonly tiering: Pick<Tiering, 'copyStates' | 'partObjects'> | undefined;
   readonly iceberg: Pick<IcebergTables, 'reports' | 'flush'>;
   readonly runner: Pick<RunnerChoice, 'isRunning' | 'reports'>;
   readonly logs: Pick<LogManager, 'logs'>;

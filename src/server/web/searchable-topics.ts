@@ -14,12 +14,14 @@ import { type LogManager, logKey } from '../../log/index.ts';
 import { type Metadata, ownerOf, type TopicImage } from '../../metadata/index.ts';
 import type { PartitionDirectory } from '../../replication/index.ts';
 import { hasIndexes, type SearchablePartition, type VectorTopic } from '../../web/api/index.ts';
+import type { Tiering } from '../node/tiering.ts';
 
 interface Sources {
   readonly metadata: Metadata;
   readonly partitions: PartitionDirectory;
   readonly logs: Pick<LogManager, 'logs'>;
   readonly config: LiveConfig;
+  readonly tiering: Pick<Tiering, 'partObjects'> | undefined;
 }
 
 /** Tracks which topics have a full-text index. The web process builds the index, and requests the list from here. */
@@ -32,12 +34,14 @@ export class SearchableTopics {
   readonly #logs: Sources['logs'];
   readonly #dataDir: string | null;
   readonly #config: LiveConfig;
+  readonly #tiering: Sources['tiering'];
   /** Cached names of indexed topics, because the web process requests them often. */
   #names: readonly string[] | undefined;
   /** Whether `onNeeded` is watching for changes; otherwise the cache cannot be used. */
   #isWatched = false;
 
-  constructor(nodeId: number, dataDir: string | null, { metadata, partitions, logs, config }: Sources) {
+  constructor(nodeId: number, dataDir: string | null, { metadata, partitions, logs, config, tiering }: Sources) {
+    this.#tiering = tiering;
     this.#logs = logs;
     this.#dataDir = dataDir;
     this.#nodeId = nodeId;
@@ -93,6 +97,7 @@ export class SearchableTopics {
       to,
       isExact,
       isCompacted,
+      objects: isCompacted ? undefined : this.#tiering?.partObjects(partition),
       hasIds: documentIdsOf(this.#metadata.topic(topic)!.configs) === true,
       readable: answersReaders(partition) && to === status.highWatermark ? { from, to } : undefined,
       flushedOffset: log.flushedOffset,

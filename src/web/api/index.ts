@@ -28,6 +28,16 @@ export type {
   WebLogin,
   WebProtocol,
 } from './parent-messages.ts';
+export {
+  isExpired,
+  keyBefore,
+  type PartObject,
+  type PartObjects,
+  PURGE_MS,
+  parsePartKey,
+  partObject,
+  partsPrefix,
+} from './part-objects.ts';
 export type { PortLogins, PortUser, Proof } from './port-logins.ts';
 export { type RedriveQuery, redriveOptionsOf, redriveQuerySchema } from './redrive-query.ts';
 export { refusal } from './refusal.ts';

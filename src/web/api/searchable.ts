@@ -1,6 +1,7 @@
 import { globSync } from 'node:fs';
 import { join } from 'node:path';
 import type { AnalyzerName, TimeFields } from '../../config/index.ts';
+import type { PartObjects } from './part-objects.ts';
 
 /** The folder of a node's index files. */
 export function indexFolder(dataDir: string): string {
@@ -34,6 +35,8 @@ export interface SearchablePartition {
   readonly isCompacted: boolean;
   /** For the indexer: the leader on another node, whose parts it may copy. Each node compacts by itself, so compacted partitions have none. */
   readonly leaderId?: number;
+  /** Undefined unless the object store has records of it, and it is not compacted. */
+  readonly objects?: PartObjects | undefined;
   /** The setting `document.ids`. */
   readonly hasIds?: boolean;
   /** The setting `time.fields`. Only in the answer for one topic, where it saves a query further questions. */

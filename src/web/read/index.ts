@@ -5,4 +5,5 @@ export { type PartReader, StartAgain } from './part-reader.ts';
 export { type ReadPool, sharedReadPool } from './pool.ts';
 export { newestOffsets } from './ranges.ts';
 export type { Read } from './read.ts';
+export type { ReadPlan } from './read-ahead.ts';
 export { type ReadProgress, type ReadState, readTopic, readWhole, type TopicRead } from './topic-read.ts';

@@ -4,11 +4,14 @@ import {
   DamagedStoreError,
   type Description,
   describePart,
+  ObjectReadError,
   type PartTools,
+  presentPart,
   restOf,
   type UsablePart,
 } from '../store/index.ts';
 import type { Read } from './read.ts';
+import { ReadAhead, type ReadPlan } from './read-ahead.ts';
 
 /** A slower filter restarts on fewer offsets, so that the thread serves others and notices a timeout. */
 const SLICE_MS = 100;
@@ -19,11 +22,14 @@ const SLICE_GROWTH = 8;
 /** The read has to begin again with a new collector, because a part failed after some of it was counted. */
 export class StartAgain extends Error {}
 
+/** The same, and the object store is not asked again. */
+export class StoreIsDown extends StartAgain {}
+
 /** The request has ended, or its slice of a part takes too long. */
 class Interrupted extends Error {}
 
 /** The parts that equal the log within the ranges of one read, and which of their offsets a collector has covered. */
-export class PartReader {
+export class PartReader implements Disposable {
   readonly topic: string;
   /** In the order of the ranges, and of their offsets. */
   readonly parts: readonly UsablePart[];
@@ -33,17 +39,36 @@ export class PartReader {
   readonly #read: Read;
   readonly #onInvalid: PartTools['onInvalid'];
   readonly #steps = new LongSteps();
+  /** Whether a part can leave the disk, or return to it, and stay readable. */
+  readonly #isTiered: boolean;
+  /** Undefined if no object is to be read. */
+  #ahead: ReadAhead | undefined;
   #sliceOffsets = Number.POSITIVE_INFINITY;
   #sliceMs = SLICE_MS;
   #sliceEndMs = Number.POSITIVE_INFINITY;
   #mayRepeat = false;
 
-  constructor(read: Read, parts: readonly UsablePart[], onInvalid: PartTools['onInvalid']) {
+  /** `aheadBytes`: the memory for what is loaded from the object store. Without it, stubs are left to the rest. */
+  constructor(read: Read, parts: readonly UsablePart[], onInvalid: PartTools['onInvalid'], aheadBytes?: number) {
     this.topic = read.topic;
     this.parts = parts.filter(({ summary }) => summary.isOutline !== true);
     this.outlines = parts.filter(({ summary }) => summary.isOutline);
     this.#read = read;
     this.#onInvalid = onInvalid;
+    this.#isTiered = read.partitions.some(({ objects }) => objects !== undefined);
+    if (aheadBytes === undefined || !this.#isTiered) return;
+    this.#ahead = new ReadAhead(() => this.isStopped, aheadBytes);
+    this.#ahead.expect({ parts: this.parts });
+  }
+
+  [Symbol.dispose](): void {
+    this.#ahead?.[Symbol.dispose]();
+    this.#ahead = undefined;
+  }
+
+  /** Tells how the parts will be read, so that those in the object store can be loaded several at once. */
+  expect(plan: ReadPlan): void {
+    this.#ahead?.expect(plan);
   }
 
   get isStopped(): boolean {
@@ -56,19 +81,32 @@ export class PartReader {
 
   /**
    * Calls `use` for the offsets of a part, or for slices of them if `use` spends long in `repeatable`. It returns whether
-   * it has covered the offsets. Throws StartAgain.
+   * it has covered the offsets, and gets the file that has them. A part that cannot be loaded is left out. Throws StartAgain.
    */
-  async read(part: UsablePart, use: (range: ScanRange) => boolean): Promise<void> {
+  async read(listed: UsablePart, use: (range: ScanRange, path: string) => boolean): Promise<void> {
+    let part = this.#present(listed);
+    let through: Awaited<ReturnType<ReadAhead['open']>> = (work) => work();
+    if (part.summary.object !== undefined)
+      try {
+        through = await this.#ahead?.open(listed.summary.object === undefined ? part : listed);
+      } catch (error) {
+        const failure = this.#failure(error, part.path);
+        if (!(failure instanceof StartAgain)) throw failure;
+        if (failure instanceof StoreIsDown) this[Symbol.dispose]();
+        return;
+      }
+    if (through === undefined) return;
     const { partition } = part;
     for (let from = part.from; from < part.to;) {
       if (this.#steps.isOver) await this.#steps.next();
       if (this.isStopped) return;
+      part = this.#present(part);
       const range = { partition, from, to: Math.min(part.to, from + this.#sliceOffsets) };
       const count = range.to - from;
       const startMs = performance.now();
       this.#mayRepeat = count > SLICE_OFFSETS_MIN;
       try {
-        if (use(range)) this.covered.push(range);
+        if (through(() => use(range, part.path))) this.covered.push(range);
         const tookMs = performance.now() - startMs;
         if (!this.#mayRepeat) this.#sliceMs = Math.max(SLICE_MS, SLICE_GROWTH * tookMs);
         if (tookMs < this.#sliceMs / 4)
@@ -81,7 +119,8 @@ export class PartReader {
     }
   }
 
-  describe({ path }: UsablePart): Description {
+  describe(part: UsablePart): Description {
+    const { path } = this.#present(part);
     try {
       return describePart(path);
     } catch (error) {
@@ -104,7 +143,20 @@ export class PartReader {
     if (this.isStopped || performance.now() > this.#sliceEndMs) throw new Interrupted();
   };
 
+  #present(part: UsablePart): UsablePart {
+    try {
+      return this.#isTiered ? presentPart(part) : part;
+    } catch (error) {
+      throw this.#failure(error, part.path);
+    }
+  }
+
   #failure(error: unknown, path: string): unknown {
+    if (error instanceof ObjectReadError) {
+      if (error.failure === 'down') return new StoreIsDown(error.message);
+      this.#onInvalid({ kind: error.failure === 'missing' ? 'outdated' : 'damaged', path });
+      return new StartAgain(error.message);
+    }
     if (isMissingPath(error)) return new StartAgain(`${path} was deleted`);
     if (!(error instanceof DamagedStoreError)) return error;
     this.#onInvalid({ kind: 'damaged', path });

@@ -5,7 +5,7 @@ import { Decoder } from '../../decoding/index.ts';
 import { remoteSchemas } from '../../schemas/index.ts';
 import { statusOf } from '../api/index.ts';
 import { UserClients } from '../scan/index.ts';
-import type { HostMethods, InvalidFile } from '../store/index.ts';
+import { type HostMethods, type InvalidFile, objectsOf, useObjects } from '../store/index.ts';
 import type { MakeCollector } from './collector.ts';
 import { LogReader } from './log-reader.ts';
 import type { ReadMethods, ReadSetup } from './messages.ts';
@@ -34,5 +34,6 @@ const channel = new Channel<HostMethods>((message) => parentPort!.postMessage(me
 } satisfies ReadMethods);
 const decoder: Decoder = new Decoder(remoteSchemas(channel), { needsRegistry: true, followsCurrentSchema: true });
 
+useObjects(objectsOf(channel), cacheBytes / 2);
 lowerThreadPriority(niceness);
 parentPort!.on('message', (message: ChannelMessage) => channel.receive(message));

@@ -2,7 +2,7 @@ import { offsetCount, type ScanRange } from '../scan/index.ts';
 import { type PartTools, restOf, usableParts } from '../store/index.ts';
 import type { Collected, Collector, CollectorContext, MakeCollector } from './collector.ts';
 import type { LogReader } from './log-reader.ts';
-import { PartReader, StartAgain } from './part-reader.ts';
+import { PartReader, StartAgain, StoreIsDown } from './part-reader.ts';
 import { SHORT_OFFSETS } from './ranges.ts';
 import type { Read } from './read.ts';
 
@@ -38,6 +38,7 @@ export async function runCollector<Task, Result>(
     },
   };
   let [usesParts, shortOffsets] = [true, tools.shortOffsets ?? SHORT_OFFSETS];
+  let readsObjects = true;
   for (let starts = 1; ; starts++) {
     const damagedBefore = damaged.size;
     const collector = await make(task, tools);
@@ -48,7 +49,7 @@ export async function runCollector<Task, Result>(
       const parts = usable.filter(
         ({ path, summary: { analyzer } }) => !damaged.has(path) && analyzer === (read.analyzer ?? analyzer),
       );
-      const reader = new PartReader(read, parts, partTools.onInvalid);
+      using reader = new PartReader(read, parts, partTools.onInvalid, readsObjects ? tools.cacheBytes / 2 : undefined);
       await collector.addParts?.(reader);
       stage = 'rest';
       const unread = reader.rest;
@@ -65,6 +66,10 @@ export async function runCollector<Task, Result>(
       return { result: collector.result(), rest, ...counts, unresolved };
     } catch (error) {
       const isRefusal = (error as { statusCode?: number }).statusCode !== undefined;
+      if (error instanceof StoreIsDown) {
+        readsObjects = false;
+        continue;
+      }
       if (error instanceof StartAgain && (damaged.size > damagedBefore || starts < STARTS_MAX)) continue;
       // A scan names the batches that cannot be read, and waits for leaders.
       if (stage === 'rest') shortOffsets = -1;

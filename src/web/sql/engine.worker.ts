@@ -81,6 +81,7 @@ function storeIn(linkFolder: string): EngineParts['store'] {
   return {
     folder: linkFolder,
     partitionsOf: (topic, topicId) => channel.call('storedPartitions', { topic, topicId }),
+    fill: (filling) => channel.call('fillPart', filling),
     invalidate: (file) => void channel.call('invalidFile', file).catch(() => {}),
     report: (problem) => void channel.call('storeProblem', problem).catch(() => {}),
   };

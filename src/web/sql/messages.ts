@@ -3,7 +3,7 @@ import type { ClusterAddress } from '../../client/index.ts';
 import type { TimeFields } from '../../config/index.ts';
 import type { SchemaMethods } from '../../schemas/index.ts';
 import type { Gap, ScanRange, ScanSource } from '../scan/index.ts';
-import type { InvalidFile, Marks, MarksKind, StoredPartition } from '../store/index.ts';
+import type { FileFilling, InvalidFile, Marks, MarksKind, ReadFailure, StoredPartition } from '../store/index.ts';
 
 /**
  * Output format of rows: objects of a JSON array without its brackets, one object per line, CSV, a Parquet file, one
@@ -157,6 +157,8 @@ export interface StoreQuestions {
   /** Null for `ids` if the topic has none, and for `current` if the engine has to compare the keys itself. */
   readonly marks: (question: MarksQuestion) => Promise<TopicMarks | null>;
   readonly storedPartitions: (topic: { topic: string; topicId: string }) => Promise<readonly StoredPartition[]>;
+  /** Rejects if the disk has no room. */
+  readonly fillPart: (filling: FileFilling) => Promise<ReadFailure | null>;
   readonly invalidFile: (file: InvalidFile) => Promise<void>;
   readonly storeProblem: (message: string) => Promise<void>;
 }

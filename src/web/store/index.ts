@@ -1,7 +1,7 @@
 // What is derived from the logs of searchable topics: see docs/internals/store.md.
 export { type Column, firstNumbers, type Placement } from './columns/column.ts';
 export { lookedUp } from './columns/dictionary.ts';
-export type { Chunk } from './columns/pages.ts';
+export type { Chunk, Section } from './columns/pages.ts';
 export {
   columnName,
   commonShape,
@@ -26,11 +26,21 @@ export type { HostMethods } from './follower/messages.ts';
 export { findMarks, knownIds } from './marks/marker.ts';
 export type { DocumentId, Marks, MarksKind } from './marks/messages.ts';
 export { hasAllOffsets, NO_OFFSETS, offsetTest } from './marks/offset-set.ts';
+export { type FileFilling, fillFile } from './objects/fill-file.ts';
+export type { ReadFailure } from './objects/object-access.ts';
+export {
+  type ByteRange,
+  ObjectBytes,
+  ObjectReadError,
+  objectsOf,
+  useObjects,
+} from './objects/object-bytes.ts';
 export { epochAt, hasDiverged, namesIn } from './parts/names.ts';
 export { DamagedStoreError, type Description, describePart, PartFile } from './parts/part-file.ts';
 export {
   type InvalidFile,
   type PartTools,
+  presentPart,
   restOf,
   type StoredPartition,
   type UsablePart,

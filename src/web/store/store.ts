@@ -1,5 +1,6 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { LRUCache } from 'lru-cache';
 import { type ChannelMessage, type ChannelMethods, Thread, workerFile } from '../../base/index.ts';
 import { memoryPlan } from '../../config/index.ts';
@@ -9,6 +10,7 @@ import { DiskBudget } from './follower/disk-budget.ts';
 import type { LeaderTools } from './follower/leader-parts.ts';
 import type { FromThread, HostMethods, IndexerSetup, PartitionState, ToIndexer } from './follower/messages.ts';
 import type { MarksMethods, MarksSetup } from './marks/messages.ts';
+import { ObjectAccess } from './objects/object-access.ts';
 import { LINK_FOLDER, MARKS_FOLDER, namesIn } from './parts/names.ts';
 import { ROWS_MAX } from './parts/part-list.ts';
 import type { InvalidFile, StoredPartition } from './parts/usable-parts.ts';
@@ -21,6 +23,8 @@ const POLL_INTERVAL_MS = 5_000;
 const QUERIED_MS = 120_000;
 /** Pause between two looks for parts whose records are not marked yet. */
 const MARKING_MS = 1_500;
+/** A query waits this long for the stubs of a new replica, since a scan of the object store takes far longer. */
+const [ADOPTION_MS, ADOPTION_CHECK_MS] = [10_000, 20];
 /** The memory for tables of keys, on a node that has enough. */
 const MARKS_BYTES = 512 * 2 ** 20;
 
@@ -48,19 +52,24 @@ export class Store {
   readonly budget = new DiskBudget();
   readonly followers = new Set<Follower>();
   readonly marksThread: StoreThread<MarksMethods>;
+  readonly objects: ObjectAccess;
   readonly #host: WebHost;
   readonly #setup: IndexerSetup | undefined;
   #partitions: readonly SearchablePartition[] = [];
   /** By topic id. */
   readonly #queried = new LRUCache<string, true>({ max: 10_000, ttl: QUERIED_MS });
+  readonly #adoptingSince = new LRUCache<string, number>({ max: 10_000 });
   #states: readonly PartitionState[] = [];
   readonly #indexer: StoreThread<object> | undefined;
   #timer: NodeJS.Timeout | undefined;
+  /** The query that starts the process must not scan for lack of the list. */
+  readonly #firstList = Promise.withResolvers<void>();
   #nextMarkingMs = 0;
   #isClosed = false;
 
   constructor(host: WebHost, partRows = ROWS_MAX) {
     this.#host = host;
+    this.objects = new ObjectAccess(host);
     const { facts } = host;
     const marks: MarksSetup = {
       facts,
@@ -70,7 +79,10 @@ export class Store {
     };
     this.marksThread = this.newThread('web/store/marks/marks', marks);
     this.#timer = setTimeout(() => void this.#poll(), 0).unref();
-    if (facts.dataDir === null) return;
+    if (facts.dataDir === null) {
+      this.#firstList.resolve();
+      return;
+    }
     this.#setup = { facts, folder: indexFolder(facts.dataDir), partRows, figures: this.budget.figures };
     this.#indexer = this.newThread('web/store/follower/indexer', this.#setup, {
       leaderParts: (which) => host.ownNode.ask('leaderParts', which),
@@ -116,24 +128,39 @@ export class Store {
    * The partitions of a topic that have a store here. The server is asked each time, so that no query sees what was
    * compacted before it began. The caller checks that its user may read the topic.
    */
-  async partitionsOf(
-    topic: string,
-    topicId = this.#partitions.find((each) => each.topic === topic)?.topicId,
-    isQuery = true,
-  ): Promise<readonly StoredPartition[]> {
-    return topicId === undefined ? [] : this.partitionsOfAll(new Map([[topicId, topic]]), isQuery);
+  async partitionsOf(topic: string, topicId?: string, isQuery = true): Promise<readonly StoredPartition[]> {
+    await this.#firstList.promise;
+    const id = topicId ?? this.#partitions.find((each) => each.topic === topic)?.topicId;
+    return id === undefined ? [] : this.partitionsOfAll(new Map([[id, topic]]), isQuery);
   }
 
   /** As `partitionsOf`, with one question for all topics. `names`: by topic id. */
   async partitionsOfAll(names: ReadonlyMap<string, string>, isQuery = true): Promise<readonly StoredPartition[]> {
+    await this.#firstList.promise;
     const ids = new Set(this.#partitions.filter(({ topicId }) => names.has(topicId)).map(({ topicId }) => topicId));
     if (ids.size === 0) return [];
     if (isQuery) for (const id of ids) this.#queried.set(id, true);
+    await Promise.all(Array.from(ids, (id) => this.#adopted(id)));
     const all = await this.#host.ownNode.ask(
       'searchable',
       Array.from(ids, (id) => names.get(id)!),
     );
     return all.filter(({ topicId }) => ids.has(topicId)).map((each) => this.#withFolder(each));
+  }
+
+  /** Waits until the indexer has the stubs of a topic. If that takes longer, later queries do not wait. */
+  async #adopted(id: string): Promise<void> {
+    const isWaiting = (): boolean => {
+      const stored = this.#partitions.filter(({ topicId, objects }) => topicId === id && objects !== undefined);
+      const ready = stored.length === 0 ? [] : this.#states.filter((each) => each.topicId === id && !each.isAdopting);
+      const numbers = new Set(ready.map(({ partition }) => partition));
+      return stored.some(({ partition }) => !numbers.has(partition));
+    };
+    for (; isWaiting(); await sleep(ADOPTION_CHECK_MS)) {
+      if (!this.#adoptingSince.has(id)) this.#adoptingSince.set(id, performance.now());
+      if (this.#isClosed || performance.now() - this.#adoptingSince.get(id)! >= ADOPTION_MS) return;
+    }
+    this.#adoptingSince.delete(id);
   }
 
   #withFolder(own: SearchablePartition): StoredPartition {
@@ -153,7 +180,11 @@ export class Store {
     onEnd?: () => void,
   ): StoreThread<Methods> {
     const { schemas, ownNode, logger, config } = this.#host;
-    const methods: HostMethods = { ...schemaMethods(schemas), relay: (request) => ownNode.ask('relay', request) };
+    const methods: HostMethods = {
+      ...schemaMethods(schemas),
+      ...this.objects.methods,
+      relay: (request) => ownNode.ask('relay', request),
+    };
     return new Thread({
       program: () => ({
         file: workerFile(program),
@@ -177,7 +208,9 @@ export class Store {
   async close(): Promise<void> {
     this.#isClosed = true;
     clearTimeout(this.#timer);
+    this.#firstList.resolve();
     await Promise.all([this.#indexer?.close(), this.marksThread.close()]);
+    await this.objects.close();
   }
 
   async #poll(): Promise<void> {
@@ -190,7 +223,8 @@ export class Store {
   async #follow(): Promise<void> {
     const { ownNode, facts, config, logger } = this.#host;
     try {
-      this.budget.note('disk.reserve.bytes', config.number('disk.reserve.bytes'));
+      for (const name of ['disk.reserve.bytes', 'search.disk.bytes'] as const)
+        this.budget.note(name, config.number(name));
       this.#partitions = await ownNode.ask('searchable', null);
       if (this.#partitions.length > 0 || this.#indexer!.isRunning || hasIndexes(facts.dataDir!))
         this.#tell({ kind: 'partitions', partitions: this.#partitions, queried: new Set(this.#queried.keys()) });
@@ -198,6 +232,7 @@ export class Store {
     } catch (error) {
       logger.debug({ err: error }, 'the server does not say which topics have a search index');
     }
+    this.#firstList.resolve();
   }
 
   /** Has the superseded records of new parts marked, so that queries need to read only the newest keys. */

@@ -14,7 +14,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { PURGE_MS } from '../../../src/web/store/follower/partition-index.ts';
+import { PURGE_MS } from '../../../src/web/api/index.ts';
 import { DiskBudget } from '../../../src/web/store/index.ts';
 import { partsIn } from '../../../src/web/store/parts/names.ts';
 import { MemoryLog } from '../search/support/memory-log.ts';
@@ -329,7 +329,7 @@ test('an evicted part is scanned, stays evicted across a restart, and is built a
   const { log, index, append, found } = await indexed(t);
   append(10);
   await log.catchUp(index);
-  assert.ok(index.evictOldest() > 0);
+  assert.ok(index.evictOldest().bytes > 0);
   const again = log.open();
   await log.catchUp(again);
   assert.deepEqual([await found(), log.damaged], [[10, 50], []]);

@@ -1,13 +1,16 @@
 import { LRUCache } from 'lru-cache';
-import type { PartReader } from '../../read/index.ts';
+import type { PartReader, ReadPlan } from '../../read/index.ts';
 import type { ScanRange } from '../../scan/index.ts';
-import { describePart, type UsablePart } from '../../store/index.ts';
+import { describePart, ObjectReadError, type UsablePart } from '../../store/index.ts';
 import { FieldTexts, type TextCache } from './field-texts.ts';
+import type { Rows } from './rows.ts';
 import { Table } from './table.ts';
 
 /** A table that no search has used for this long is forgotten, since its part may be deleted. */
 const KEPT_MS = 600_000;
 const TIDY_MS = 30_000;
+
+const NO_TEXTS: TextCache = { textsOf: () => new FieldTexts(), keepTexts() {} };
 
 /** The tables of one thread, with the columns and terms that searches have read. */
 class TableCache implements TextCache {
@@ -25,22 +28,46 @@ class TableCache implements TextCache {
 
   /** As `PartReader.read`, with the table of the part. */
   read(reader: PartReader, part: UsablePart, use: (table: Table, range: ScanRange) => boolean): Promise<void> {
-    return reader.read(part, (range) => this.#use(reader, part, (table) => use(table, range)));
+    return reader.read(part, (range, path) => this.#use(reader, part.partition, path, (table) => use(table, range)));
   }
 
-  #use({ topic, check }: PartReader, part: UsablePart, work: (table: Table) => boolean): boolean {
-    const { partition, path } = part;
+  /** As `PartReader.expect`. `rehearse` gets a table of its own, since its reads throw at any place. */
+  expect(
+    reader: PartReader,
+    plan: Omit<ReadPlan, 'rehearsalOf'>,
+    rehearse: (table: Table, rows: Rows) => boolean,
+  ): void {
+    const rehearsalOf: ReadPlan['rehearsalOf'] = ({ partition, path, from, to }) => {
+      const table = new Table({ topic: reader.topic, partition, path, description: describePart(path) }, NO_TEXTS);
+      return (check) => {
+        table.open(check);
+        try {
+          return rehearse(table, table.rowsIn(from, to));
+        } finally {
+          table.close();
+        }
+      };
+    };
+    reader.expect({ ...plan, rehearsalOf });
+  }
+
+  #use({ topic, check }: PartReader, partition: number, path: string, work: (table: Table) => boolean): boolean {
     const table =
       this.#tables.get(path)?.table ?? new Table({ topic, partition, path, description: describePart(path) }, this);
     if (table !== this.#lastUsed) this.#lastUsed?.forgetResults();
     this.#lastUsed = table;
     table.open(check);
+    let isIntact = true;
     try {
       return work(table);
+    } catch (error) {
+      isIntact = !(error instanceof ObjectReadError);
+      throw error;
     } finally {
       table.close();
       // The cache takes a new size only with a new value.
-      this.#tables.set(path, { table }, { size: table.sizeBytes });
+      if (isIntact) this.#tables.set(path, { table }, { size: table.sizeBytes });
+      else this.#tables.delete(path);
     }
   }
 

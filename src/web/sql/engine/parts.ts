@@ -7,11 +7,12 @@ import type { Catalog } from './catalog.ts';
 import type { DuckThread } from './duck-thread.ts';
 
 /** The columns of searchable topics. */
-interface Store {
+export interface Store {
   /** The only folder from which the engine can read them. It is empty between queries. */
   readonly folder: string;
   /** Returns none if the user may not read the topic. */
   partitionsOf(topic: string, topicId: string): Promise<readonly StoredPartition[]>;
+  readonly fill: StoreQuestions['fillPart'];
   readonly invalidate: (file: InvalidFile) => void;
   /** Writes to the server's log. */
   report(problem: string): void;

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { existingTopics, mayRead } from '../../../client/index.ts';
 import { statusOf, type WebServices } from '../../api/index.ts';
 import type { Gap } from '../../scan/index.ts';
-import { findMarks, sharedStore } from '../../store/index.ts';
+import { fillFile, findMarks, sharedStore } from '../../store/index.ts';
 import type { StoreQuestions } from '../messages.ts';
 
 /** The folder for the links of one engine process. Hard links need the file system of the store. */
@@ -36,6 +36,13 @@ export function storeAnswers(services: WebServices, querySignal: () => AbortSign
       if (partitions.length === 0) return [];
       const [description] = await existingTopics(kafka, [topic], true);
       return description!.topicId === topicId && mayRead(description!) ? partitions : [];
+    },
+    async fillPart(filling) {
+      querySignal().throwIfAborted();
+      const bytes = filling.ranges.reduce((sum, { from, to }) => sum + to - from, 0);
+      if (bytes > store.budget.temporaryBytes(store.linkFolder!))
+        throw new Error('the disk has no room for the columns that are in the object store');
+      return (await fillFile(store.objects.methods, filling)) ?? null;
     },
     invalidFile: async (file) => store.invalidate(file),
     storeProblem: async (message) => host.logger.warn({}, message),

@@ -5,14 +5,18 @@ import { isMissingPath } from '../../../base/index.ts';
 import type { ScanRange } from '../../scan/index.ts';
 import { offsetCount } from '../../scan/index.ts';
 import {
+  type Chunk,
   commonShape,
   DamagedStoreError,
+  eachShape,
   type InvalidFile,
   PartFile,
   restOf,
   type Shape,
   shapeAt,
 } from '../../store/index.ts';
+import type { Store } from '../engine/parts.ts';
+import { FetchedParts } from './fetched-parts.ts';
 import { chunkOf, misfitOffsets, type Suspect } from './misfits.ts';
 import type { DescribedPart } from './parquet-rows.ts';
 import { parquetRows, type UsedColumn } from './parquet-rows.ts';
@@ -26,6 +30,9 @@ const fitting = new LRUCache<string, true>({ max: 200_000 });
 /** The columns cannot be used for this query, which scans instead. */
 export class UnusableError extends Error {}
 
+/** The reason is worth a warning. */
+export class UnfetchedError extends UnusableError {}
+
 /**
  * The parts of a topic that one query reads. DuckDB has no access to the store, but only to a folder with hard links to
  * these parts. They also keep a part readable that is merged or deleted while the query runs.
@@ -38,14 +45,12 @@ export class StoredTopic {
   readonly offsetCount: number;
   readonly #links = new Map<DescribedPart, string>();
   readonly #onInvalid: (file: InvalidFile) => void;
+  readonly #fetched: FetchedParts;
 
-  constructor(
-    found: readonly DescribedPart[],
-    ranges: readonly ScanRange[],
-    folder: string,
-    onInvalid: (file: InvalidFile) => void,
-  ) {
-    this.#onInvalid = onInvalid;
+  constructor(found: readonly DescribedPart[], ranges: readonly ScanRange[], store: Store) {
+    const { folder } = store;
+    this.#onInvalid = store.invalidate;
+    this.#fetched = new FetchedParts(store);
     mkdirSync(folder, { recursive: true });
     const covered = found.filter((part) => part.description.rowCount === 0 || this.#link(part, folder));
     this.parts = [...this.#links.keys()];
@@ -61,14 +66,19 @@ export class StoredTopic {
    * Some records in which a suspect does not fit; all of them if they are few. More are not needed, since each attempt
    * widens the types by one. Throws UnusableError.
    */
-  misfits(suspectsIn: (shape: Shape) => readonly Suspect[]): ScanRange[] {
+  async misfits(suspectsIn: (shape: Shape) => readonly Suspect[]): Promise<ScanRange[]> {
+    const doubtsIn = ({ path, description: { shape } }: DescribedPart) =>
+      suspectsIn(shape).flatMap((suspect) => {
+        const chunk = chunkOf(shape, suspect);
+        const key = chunk && `${path} ${chunk.at} ${JSON.stringify(suspect.type)}`;
+        return key === undefined || fitting.has(key) ? [] : { suspect, chunk: chunk!, key };
+      });
+    const doubts = new Map(this.parts.map((part) => [part, doubtsIn(part)]));
+    await this.#fetch((part) => doubts.get(part)!.flatMap(({ chunk }) => [chunk, offsetChunk(part)]));
     const found: ScanRange[] = [];
-    for (const [part, link] of this.#links) {
-      for (const suspect of suspectsIn(part.description.shape)) {
-        const chunk = found.length < MISFITS_MAX ? chunkOf(part.description.shape, suspect) : undefined;
-        if (chunk === undefined) continue;
-        const key = `${link} ${chunk.at} ${JSON.stringify(suspect.type)}`;
-        if (fitting.has(key)) continue;
+    for (const [part, own] of doubts) {
+      for (const { suspect, chunk, key } of own) {
+        if (found.length >= MISFITS_MAX) return found;
         const offsets = this.#read(part, (file) =>
           misfitOffsets(file, suspect, chunk, part.from, MISFITS_MAX - found.length),
         );
@@ -80,15 +90,25 @@ export class StoredTopic {
   }
 
   /** A query for these columns of the stored rows within the ranges. Throws UnusableError. */
-  source(used: readonly UsedColumn[]): string {
-    for (const part of this.parts) this.#check(part, used);
+  async source(used: readonly UsedColumn[]): Promise<string> {
     const rows = parquetRows(this.#links, used);
     if (rows === undefined) throw new UnusableError('the parts have too many different columns');
+    await this.#fetch((part) => selectedChunks(part, used));
+    for (const part of this.parts) this.#check(part, used);
     return rows;
+  }
+
+  async #fetch(columnsOf: (part: DescribedPart) => readonly Chunk[]): Promise<void> {
+    const problem = await this.#fetched.fetch(columnsOf);
+    if (problem !== undefined) throw new UnfetchedError(problem);
   }
 
   /** Without an extension, the name of a link cannot be used as the name of a table. */
   #link(part: DescribedPart, folder: string): boolean {
+    if (part.description.object !== undefined) {
+      this.#links.set(part, this.#fetched.add(part));
+      return true;
+    }
     const link = join(folder, `${basename(dirname(part.path))}-${basename(part.path)}`.replaceAll('.', '-'));
     try {
       linkSync(part.path, link);
@@ -103,8 +123,7 @@ export class StoredTopic {
 
   /** DuckDB verifies no checksums, and a disk can change a file at any time. */
   #check(part: DescribedPart, used: readonly UsedColumn[]): void {
-    const chunks = used.flatMap(({ path, kind }) => shapeAt(part.description.shape, path)?.columns[kind] ?? []);
-    this.#read(part, (file) => file.check(new Set(chunks)));
+    this.#read(part, (file) => file.check(new Set(selectedChunks(part, used))));
   }
 
   #read<Result>(part: DescribedPart, read: (file: PartFile) => Result): Result {
@@ -117,4 +136,19 @@ export class StoredTopic {
       throw new UnusableError(error.message);
     }
   }
+}
+
+function offsetChunk({ description }: DescribedPart): Chunk {
+  return shapeAt(description.shape, ['_offset'])!.columns.integer!;
+}
+
+/** The columns that DuckDB may decode: it selects the outermost list around a column as a whole. */
+function selectedChunks(part: DescribedPart, used: readonly UsedColumn[]): Chunk[] {
+  const { shape } = part.description;
+  const chunks = used.flatMap(({ path, kind }) => {
+    if (!path.includes(null)) return shapeAt(shape, path)?.columns[kind] ?? [];
+    const item = shapeAt(shape, path.slice(0, path.indexOf(null) + 1));
+    return item === undefined ? [] : [...eachShape(item)].flatMap(([, { columns }]) => Object.values(columns));
+  });
+  return [offsetChunk(part), ...chunks];
 }

@@ -24,12 +24,12 @@ export interface ViewParts {
  * The rows of a topic's store, with the columns of `topicView`. Those that `syntax` does not name fail if they are
  * used, which saves planning them and checking their files. `scanned`: single records to leave out.
  */
-export function storedRows(
+export async function storedRows(
   stored: StoredTopic,
   { id, table, columns, typed }: ViewParts,
   syntax: Syntax,
   scanned: readonly ScanRange[],
-): string {
+): Promise<string> {
   const values = new StoredValues(id, typed);
   const root: Stored = { shape: stored.shape, path: [], row: ROW };
   const isNamed = (name: string): boolean => syntax.hasStar || syntax.words.has(name.toLowerCase());
@@ -62,7 +62,7 @@ export function storedRows(
   const [partition, offset] = ['_partition', '_offset'].map(
     (name) => values.column(storedField(root, name), 'integer')!,
   );
-  const rows = stored.source(values.used);
+  const rows = await stored.source(values.used);
   const left = [...Map.groupBy(scanned, (each) => each.partition)].map(
     ([number, own]) => `(${partition} <> ${number} or ${offset} not in (${own.map(({ from }) => from).join(', ')}))`,
   );

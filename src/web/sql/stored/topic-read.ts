@@ -10,7 +10,7 @@ import type { Parameters, TopicMarks } from '../messages.ts';
 import { chunkOf, type Suspect, suspectsIn } from './misfits.ts';
 import { joinedRanges, probedRanges, probeOf } from './narrowing.ts';
 import type { DescribedPart } from './parquet-rows.ts';
-import { MISFITS_MAX, StoredTopic, UnusableError } from './stored-topic.ts';
+import { MISFITS_MAX, StoredTopic, UnfetchedError, UnusableError } from './stored-topic.ts';
 import { storedRows, type ViewParts } from './stored-view.ts';
 
 /** Opening more parts takes longer than a scan usually needs for the first matches. */
@@ -78,7 +78,7 @@ export class TopicRead {
       const irregular = found.map(({ description }) => chunkOf(description.shape, IRREGULAR)?.values ?? 0);
       const areFew = irregular.reduce((sum, count) => sum + count) <= MISFITS_MAX;
       const alike = found.filter((part, at) => isLikeRecords(part, needsKeys) && (areFew || irregular[at] === 0));
-      const stored = new StoredTopic(alike, this.all, store.folder, store.invalidate);
+      const stored = new StoredTopic(alike, this.all, store);
       if (readsOnlyNewest(syntax, stored.rest)) return;
       this.#use(stored);
       this.#needsRecords = showsWholeRecords(syntax);
@@ -113,21 +113,21 @@ export class TopicRead {
     const stored = this.#stored;
     if (stored === undefined) return undefined;
     try {
-      const misfits = stored.misfits((shape) => suspectsIn(shape, view.table, view.columns, syntax));
-      const scanned = [...misfits, ...stored.misfits(() => [IRREGULAR])];
+      const misfits = await stored.misfits((shape) => suspectsIn(shape, view.table, view.columns, syntax));
+      const scanned = [...misfits, ...(await stored.misfits(() => [IRREGULAR]))];
       this.ranges = joinedRanges([...scanned, ...stored.rest]);
-      if (!this.#needsRecords) return storedRows(stored, view, syntax, scanned);
+      if (!this.#needsRecords) return await storedRows(stored, view, syntax, scanned);
       const { duck } = this.#parts;
       // Each attempt probes again, since wider types can change the conditions and the order.
       const probe = await probeOf(syntax, parameters, duck, hasHiddenRows);
-      if (probe !== undefined) await createView(storedRows(stored, view, probe.syntax, scanned));
+      if (probe !== undefined) await createView(await storedRows(stored, view, probe.syntax, scanned));
       // If the probe fails, the query itself reports the error or adapts its columns.
       const found = probe && (await probedRanges(probe, stored.offsetCount, duck).catch(() => undefined));
       if (found === undefined) this.giveUp();
       else this.ranges = joinedRanges([...found, ...this.ranges]);
     } catch (error) {
       if (!(error instanceof UnusableError)) throw error;
-      this.giveUp();
+      this.giveUp(error instanceof UnfetchedError ? error.message : undefined);
     }
     return undefined;
   }

@@ -13,7 +13,7 @@ import { LINK_FOLDER, MARKS_FOLDER, namesIn } from '../parts/names.ts';
 import { DiskBudget, type Room } from './disk-budget.ts';
 import type { LeaderTools } from './leader-parts.ts';
 import { ownNetwork } from './log-records.ts';
-import type { FromThread, HostMethods, IndexerSetup, ToIndexer } from './messages.ts';
+import type { FromThread, HostMethods, IndexerSetup, PartitionState, ToIndexer } from './messages.ts';
 import { type IndexTools, PartitionIndex } from './partition-index.ts';
 
 /** A partition that is not listed for this long has left this node, or no longer needs an index. */
@@ -41,6 +41,18 @@ const network = ownNetwork(facts, 'chronik-search', (request) => channel.call('r
 const tools: IndexTools = {
   leaderParts: (which) => channel.call('leaderParts', which),
   partChunk: (chunk) => channel.call('partChunk', chunk),
+  readObject: (range) => channel.call('readObject', range),
+  downloadObject: (key) => channel.call('downloadObject', key),
+  listObjects: (which) => channel.call('listObjects', which),
+  putObject: (object) => channel.call('putObject', object),
+  transfer: { isBusy: false },
+  onExchanged(problem) {
+    if (problem !== undefined) tell({ kind: 'problem', message: problem });
+    // Not only between steps, which can take seconds: queries may be waiting for stubs.
+    exchange();
+    if (adopting.values().some((index) => !index.isAdopting)) tellStates();
+    wake.resolve();
+  },
   network,
   fetcher: new Fetcher(network),
   decoder: new Decoder(remoteSchemas(channel), { followsCurrentSchema: true }),
@@ -146,13 +158,31 @@ let room: Room = 'enough';
 let reportedMs = Number.NEGATIVE_INFINITY;
 let warnedMs = Number.NEGATIVE_INFINITY;
 
+/** The indexes that were last reported as adopting. */
+let adopting = new Set<PartitionIndex>();
+
+function tellStates(): { readonly index: PartitionIndex; readonly state: PartitionState }[] {
+  const all = [...followed.values()].map(({ index }) => ({ index, state: index.state() }));
+  adopting = new Set(all.flatMap(({ index, state }) => (state.isAdopting ? index : [])));
+  tell({ kind: 'states', states: all.map(({ state }) => state) });
+  return all;
+}
+
+/** The partitions take turns, since only one of them can upload at a time. */
+let turn = 0;
+
+function exchange(): void {
+  // The files of a deleted topic must not return to the object store.
+  const all = [...followed.values()].filter(({ namedMs }) => namedMs >= listedMs && room !== 'short');
+  turn++;
+  for (const at of all.keys()) attempt(() => all[(at + turn) % all.length]!.index.exchange());
+}
+
 /** Reports the states, and keeps the indexes within their share of the disk. */
 function report(): void {
   if (performance.now() - reportedMs < REPORT_MS) return;
   reportedMs = performance.now();
-  const all = [...followed.values()].map(({ index }) => ({ index, state: index.state() }));
-  tell({ kind: 'states', states: all.map(({ state }) => state) });
-  const sizes = new Map(all.map(({ index, state }) => [index, state.sizeBytes]));
+  const sizes = new Map(tellStates().map(({ index, state }) => [index, state.sizeBytes]));
   const before = room;
   try {
     makeRoom(sizes);
@@ -173,12 +203,12 @@ function makeRoom(sizes: Map<PartitionIndex, number>): void {
   const goals: readonly Room[] = spareBytes + bytes > 0 ? ['enough'] : ['enough', 'none'];
   while (sizes.size > 0 && !goals.includes(budget.room(folder))) {
     const [largest, size] = sizes.entries().reduce((a, b) => (b[1] > a[1] ? b : a));
-    const freed = largest.evictOldest();
+    const { bytes: freed, isStored } = largest.evictOldest();
     if (freed === 0) sizes.delete(largest);
     else sizes.set(largest, size - freed);
     bytes -= freed;
     budget.note('parts', bytes);
-    if (freed === 0 || performance.now() - warnedMs < EVICTION_WARNING_MS) continue;
+    if (freed === 0 || isStored || performance.now() - warnedMs < EVICTION_WARNING_MS) continue;
     warnedMs = performance.now();
     tell({ kind: 'problem', message: EVICTION_MESSAGE });
   }
@@ -218,6 +248,7 @@ async function follow(entry: Followed): Promise<boolean> {
 for (;;) {
   wake = Promise.withResolvers();
   takeMessages();
+  exchange();
   const isBusy = (await round(follow)) || (await round(({ index }) => index.tidy()));
   attempt(report);
   // Yield, because messages are received only between steps.

@@ -1,10 +1,11 @@
 import type { ChannelMessage } from '../../../base/index.ts';
 import type { SchemaMethods } from '../../../schemas/index.ts';
 import type { NodeFacts, NodeQuestions, SearchablePartition } from '../../api/index.ts';
+import type { ObjectMethods } from '../objects/object-access.ts';
 import type { InvalidFile } from '../parts/usable-parts.ts';
 
 /** Methods of the main thread that the threads of the store call. */
-export interface HostMethods extends SchemaMethods {
+export interface HostMethods extends SchemaMethods, ObjectMethods {
   readonly relay: (request: NodeQuestions['relay']['parameter']) => Promise<string>;
 }
 
@@ -35,6 +36,8 @@ export interface PartitionState {
   /** Offsets that are not in the store yet. */
   readonly lag: number;
   readonly hasKeys: boolean;
+  /** The object store may have parts for which this node is about to get stubs. */
+  readonly isAdopting: boolean;
 }
 
 export type FromThread =

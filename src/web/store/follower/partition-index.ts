@@ -1,8 +1,9 @@
 import { rmSync } from 'node:fs';
 import type { Decoder } from '../../../decoding/index.ts';
 import { RecordsError } from '../../../protocol/index.ts';
-import type { SearchablePartition } from '../../api/index.ts';
+import { isExpired, PURGE_MS, parsePartKey, type SearchablePartition } from '../../api/index.ts';
 import type { ScanRange } from '../../scan/index.ts';
+import { type ObjectTools, StoredParts } from '../objects/stored-parts.ts';
 import { mergedRows } from '../parts/merge.ts';
 import { createdMs, epochAt, hasDiverged } from '../parts/names.ts';
 import { BYTES_MAX, type KnownPart, noteSchema, PartList } from '../parts/part-list.ts';
@@ -12,11 +13,6 @@ import { LeaderParts, type LeaderTools } from './leader-parts.ts';
 import { type LogSource, logRecords } from './log-records.ts';
 import type { PartitionState } from './messages.ts';
 
-/**
- * A part that begins before the log is built again when it has this age, which limits how often that happens. A part
- * with deleted records that could not be built again for this long is deleted.
- */
-export const PURGE_MS = 3_600_000;
 /** Maximum time for which a step reads new records. */
 const STEP_MS = 4_000;
 /**
@@ -33,7 +29,7 @@ const IDLE_MS = 2_000;
 /** Interval for noticing files that were deleted by hand. */
 const CHECK_MS = 2_000;
 
-export interface IndexTools extends LogSource, LeaderTools {
+export interface IndexTools extends LogSource, LeaderTools, ObjectTools {
   readonly decoder: Decoder;
   /** Maximum number of records in a part. */
   readonly partRows: number;
@@ -43,12 +39,13 @@ export interface IndexTools extends LogSource, LeaderTools {
 
 /** Follows one partition. The only writer of its parts. No method may be called while another is running. */
 export class PartitionIndex {
-  /** An outline of a part up to this size is built again. */
+  /** A part up to this size returns to the disk. */
   refillBytes = 0;
   readonly #folder: string;
   readonly #tools: IndexTools;
   readonly #parts: PartList;
   readonly #leader: LeaderParts;
+  readonly #stored: StoredParts;
   /** Since when each part has been due to be built again. */
   readonly #dueSince = new WeakMap<KnownPart, number>();
   /** The end of each batch that cannot be decoded, by its first offset. Queries scan and name it. */
@@ -66,6 +63,7 @@ export class PartitionIndex {
     this.#tools = tools;
     this.#parts = new PartList(folder, tools.partRows, tools.onDamage);
     this.#leader = new LeaderParts(folder, this.#parts, tools);
+    this.#stored = new StoredParts(this.#parts, partition, tools);
     this.update(partition);
   }
 
@@ -74,12 +72,17 @@ export class PartitionIndex {
     this.#isGrowing = partition.to > this.#partition.to;
     if (partition.revision !== this.#partition.revision) this.#holes.clear();
     this.#partition = partition;
-    const { from, analyzer, revision } = partition;
+    const { from, analyzer, revision, objects } = partition;
+    this.#stored.update(partition);
     this.#parts.deleteReplaced(performance.now());
     this.#parts.drop((part) => {
-      const isDue = part.revision !== revision || (part.first < from && nowMs - createdMs(part) >= PURGE_MS);
+      // An object is valid in every revision, so it is adopted again.
+      if (part.revision !== revision && (part.object ?? this.#stored.copyOf(part)) !== undefined) return true;
+      if (part.object !== undefined && objects === undefined) return true;
+      const isDue = part.revision !== revision || (part.first < from && hasToBePurged(part, from, nowMs));
       if (!isDue) this.#dueSince.delete(part);
       else if (!this.#dueSince.has(part)) this.#dueSince.set(part, nowMs);
+      // Its deleted records must go also if it cannot be built again.
       const isOverdue = nowMs - (this.#dueSince.get(part) ?? nowMs) >= PURGE_MS;
       return isOverdue || part.next <= from || part.analyzer !== analyzer || hasDiverged(partition, part);
     });
@@ -91,6 +94,16 @@ export class PartitionIndex {
   /** Whether there are records to index, or parts to build again. */
   get isBehind(): boolean {
     return this.#gaps().length > 0 || this.#outdated() !== undefined;
+  }
+
+  /** See PartitionState. */
+  get isAdopting(): boolean {
+    return this.#stored.isAdopting;
+  }
+
+  /** Begins an upload, a download or a listing in the background, if one is due. */
+  exchange(): void {
+    this.#stored.exchange(this.refillBytes);
   }
 
   /** Whether the next step should wait for more records. */
@@ -127,6 +140,7 @@ export class PartitionIndex {
       if (to === this.#partition.to) this.#steppedMs = startMs;
       this.#addedMs = performance.now();
       this.tidy();
+      this.exchange();
       break;
     }
     // Both in each step, so that neither a stream of records nor frequent compaction holds up the other.
@@ -175,7 +189,10 @@ export class PartitionIndex {
     const origin = { first, next, epoch: epochAt(own, next - 1), revision, analyzer, schemas: [...schemas] };
     this.#parts.add(origin, rows.hasLeftOut ? mergedRows([rows]) : rows);
     // The old part may begin earlier, and would then hide the new one.
-    if (isWhole) this.#parts.deleteReplaced(Number.POSITIVE_INFINITY);
+    if (isWhole) {
+      this.#parts.deleteReplaced(Number.POSITIVE_INFINITY);
+      this.exchange();
+    }
     return true;
   }
 
@@ -190,11 +207,13 @@ export class PartitionIndex {
 
   state(): PartitionState {
     const { topicId, partition, from, to, revision } = this.#partition;
-    const state = { topicId, partition, sizeBytes: 0, records: 0, lag: Math.max(0, to - from), hasKeys: false };
+    const { isAdopting } = this;
+    const lag = Math.max(0, to - from);
+    const state = { topicId, partition, sizeBytes: 0, records: 0, lag, hasKeys: false, isAdopting };
     for (const part of this.#parts.all) {
       state.sizeBytes += part.fileBytes;
       state.hasKeys ||= part.hasKeys;
-      if (!part.isOutline) state.records += part.rowCount;
+      if (!part.isOutline || part.object !== undefined) state.records += part.rowCount;
       if (part.revision === revision) state.lag -= Math.max(0, Math.min(part.next, to) - Math.max(part.first, from));
     }
     return state;
@@ -202,14 +221,19 @@ export class PartitionIndex {
 
   /** A part that a query found damaged or outdated is made again from the log. */
   dropPath(path: string, isDamaged: boolean): void {
-    if (this.#parts.drop((part) => part.path === path) > 0 && isDamaged) this.#tools.onDamage(path);
+    const invalid = this.#parts.all.find((part) => part.path === path);
+    if (invalid === undefined) return;
+    this.#stored.refuse(invalid);
+    this.#parts.drop((part) => part === invalid);
+    if (isDamaged) this.#tools.onDamage(invalid.object?.key ?? path);
   }
 
-  /** Replaces the oldest part by its outline. Returns the bytes that it had; 0 if there is none. */
-  evictOldest(): number {
+  /** Replaces the oldest part by a stub or its outline. Returns the bytes that it had, 0 if there is none, and whether queries can still read it. */
+  evictOldest(): { readonly bytes: number; readonly isStored: boolean } {
     const oldest = this.#parts.all.find(({ isOutline }) => !isOutline);
-    if (oldest !== undefined) this.#parts.evict(oldest);
-    return oldest?.fileBytes ?? 0;
+    if (oldest === undefined) return { bytes: 0, isStored: false };
+    this.#parts.evict(oldest, this.#stored.copyOf(oldest)?.key);
+    return { bytes: oldest.fileBytes, isStored: oldest.next <= (this.#partition.objects?.to ?? 0) };
   }
 
   dropAll(): void {
@@ -217,15 +241,17 @@ export class PartitionIndex {
   }
 
   delete(): void {
+    this.#stored.close();
     rmSync(this.#folder, { recursive: true, force: true });
   }
 
-  /** The offsets that are in no part, in ascending order. */
+  /** The offsets that are in no part and should be indexed now, in ascending order. */
   #gaps(): ScanRange[] {
     const { partition, from, to } = this.#partition;
-    const covered = [...this.#parts.all.map(({ first, next }) => [first, next] as const), ...this.#holes];
+    const expected = this.#stored.expected().map((each) => [each.from, each.to] as const);
+    const covered = [...this.#parts.all.map(({ first, next }) => [first, next] as const), ...this.#holes, ...expected];
     const within = covered.flatMap(([first, next]) => (first < to ? { partition, from: first, to: next } : []));
-    return restOf([{ partition, from, to }], within);
+    return restOf([{ partition, from, to }], within).filter((gap) => !this.#stored.isHeldUp(gap));
   }
 
   /** Compaction and aborted transactions thin out the offsets, so the part behind them tells how many are needed. */
@@ -236,9 +262,16 @@ export class PartitionIndex {
 
   #outdated(): KnownPart | undefined {
     const { all } = this.#parts;
-    const outline = all.findLast(({ isOutline }) => isOutline);
-    const isWanted = (part: KnownPart): boolean =>
-      this.#dueSince.has(part) || (part === outline && part.dataBytes < this.refillBytes);
+    const outlines = all.filter(({ isOutline, object }) => isOutline && object === undefined);
+    const newest = outlines.findLast((part) => !this.#stored.mayHave(part));
+    const isRefilled = newest !== undefined && (newest.dataBytes < this.refillBytes || this.#stored.wantsBuilt(newest));
+    const isWanted = (part: KnownPart): boolean => this.#dueSince.has(part) || (part === newest && isRefilled);
     return all.findLast((part) => isWanted(part) && part.next <= this.#partition.to);
   }
+}
+
+/** For a part that begins before the log. A stub is as old as its object. */
+function hasToBePurged(part: KnownPart, from: number, nowMs: number): boolean {
+  const object = part.object && parsePartKey(part.object.key);
+  return object === undefined ? nowMs - createdMs(part) >= PURGE_MS : isExpired(object, from, nowMs);
 }

@@ -12,6 +12,7 @@ import { UserClients } from '../../scan/index.ts';
 import { DiskBudget } from '../follower/disk-budget.ts';
 import { ownNetwork } from '../follower/log-records.ts';
 import type { FromThread, HostMethods } from '../follower/messages.ts';
+import { objectsOf, useObjects } from '../objects/object-bytes.ts';
 import { namesIn, partsIn } from '../parts/names.ts';
 import type { MarkedTopic, MarksMethods, MarksRequest, MarksSetup } from './messages.ts';
 import { prefixCache } from './runs.ts';
@@ -34,6 +35,7 @@ const channel: Channel<HostMethods> = new Channel<HostMethods>(tell, {
   follow,
 } satisfies MarksMethods);
 parentPort!.on('message', (message: ChannelMessage) => channel.receive(message));
+useObjects(objectsOf(channel));
 
 const ofNode: ReadNetwork = ownNetwork(facts, 'chronik-search', (request) => channel.call('relay', request));
 const [clients, schemas, budget] = [new UserClients('chronik-search'), remoteSchemas(channel), new DiskBudget(figures)];

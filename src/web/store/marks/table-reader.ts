@@ -4,6 +4,7 @@ import type { Decoder } from '../../../decoding/index.ts';
 import { ErrorCode, iterateBatches, RecordsError } from '../../../protocol/index.ts';
 import { readBatches, type ScanRange } from '../../scan/index.ts';
 import { type LogPiece, type LogSource, logRecords } from '../follower/log-records.ts';
+import { ObjectReadError } from '../objects/object-bytes.ts';
 import { epochAt } from '../parts/names.ts';
 import { DamagedStoreError } from '../parts/part-file.ts';
 import { SCHEMAS_MAX } from '../parts/part-list.ts';
@@ -196,7 +197,9 @@ export class TableReader {
       if (!isUsable || !addPart(table, part, this.#own.kind)) return;
     } catch (error) {
       if (error instanceof DamagedStoreError) return this.#tools.onInvalid({ kind: 'damaged', path: part.path });
-      if (isMissingPath(error)) return;
+      if (error instanceof ObjectReadError && error.failure !== 'down')
+        return this.#tools.onInvalid({ kind: error.failure === 'missing' ? 'outdated' : 'damaged', path: part.path });
+      if (error instanceof ObjectReadError || isMissingPath(error)) return;
       throw error;
     }
     table.mayBeOutdated ||= !part.isExact;

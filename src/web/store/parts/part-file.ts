@@ -7,6 +7,7 @@ import { aligned } from '../columns/levels.ts';
 import { type Chunk, pageContent, type Section } from '../columns/pages.ts';
 import { listDepth, type Path, type Shape } from '../columns/shape.ts';
 import { type Zones, zonesIn } from '../columns/zones.ts';
+import { ObjectBytes } from '../objects/object-bytes.ts';
 
 export const MAGIC = 'PAR1';
 /** Raise this when columns or terms change. Parts of another format are built again. */
@@ -52,11 +53,15 @@ export interface Description extends Origin {
   readonly dataBytes: number;
   /** The file has no data: see outline.ts. */
   readonly isOutline?: true;
+  /** The file is a stub: its data is in the object store, where it begins at `dataAt`. */
+  readonly object?: { readonly key: string; readonly dataAt: number };
 }
 
-interface Head {
+export interface Head {
   readonly description: Description;
   readonly dataAt: number;
+  /** That of the footer, which has the places, sizes and bounds of all columns. */
+  readonly checksum: number;
 }
 
 /** By path. Parts never change, and their names are not used again. */
@@ -67,15 +72,35 @@ const piece = Buffer.allocUnsafeSlow(2 ** 17);
 
 /** Throws DamagedStoreError, and errors of the file system. */
 export function describePart(path: string): Description {
-  const known = heads.get(path);
-  if (known !== undefined) return known.description;
-  using file = new PartFile(path);
-  return file.description;
+  return headOf(path).description;
 }
 
-/** An open part. It stays readable when it is deleted. Throws DamagedStoreError. */
+export function headOf(path: string): Head {
+  const known = heads.get(path);
+  if (known !== undefined) return known;
+  using file = new PartFile(path);
+  return file.head;
+}
+
+/** The head in the first bytes of a part. Throws DamagedStoreError. */
+export function headIn(bytes: Buffer, path: string): Head {
+  const dataAt = HEAD_BYTES + (bytes.length < HEAD_BYTES ? 0 : bytes.readUInt32LE(4));
+  const text = bytes.subarray(HEAD_BYTES, dataAt);
+  const isWhole = bytes.toString('latin1', 0, 4) === MAGIC && text.length > 0 && dataAt <= bytes.length;
+  if (!isWhole || crc32c(text) !== bytes.readUInt32LE(8)) throw damageIn(path);
+  const description = JSON.parse(text.toString()) as Description;
+  if (description.format !== FORMAT) throw new DamagedStoreError(`${path} is of another release`);
+  return { description, dataAt, checksum: bytes.readUInt32LE(12) };
+}
+
+function damageIn(path: string): DamagedStoreError {
+  return new DamagedStoreError(`${path} is cut off, or does not match its checksum`, { cause: path });
+}
+
+/** An open part. It stays readable when it is deleted. Throws DamagedStoreError, and for a stub ObjectReadError. */
 export class PartFile implements Disposable {
   readonly path: string;
+  readonly head: Head;
   readonly description: Description;
   readonly #handle: number;
   readonly #dataAt: number;
@@ -84,9 +109,9 @@ export class PartFile implements Disposable {
     this.path = path;
     this.#handle = openSync(path, 'r');
     try {
-      const head = heads.get(path) ?? this.#readHead();
-      this.description = head.description;
-      this.#dataAt = head.dataAt;
+      this.head = heads.get(path) ?? this.#readHead();
+      this.description = this.head.description;
+      this.#dataAt = this.head.dataAt;
     } catch (error) {
       closeSync(this.#handle);
       throw error;
@@ -109,14 +134,20 @@ export class PartFile implements Disposable {
 
   /** Without `crc`, the caller checks the bytes. */
   bytesOf({ at, length, crc }: Omit<Section, 'crc'> & Partial<Section>): Buffer {
-    return this.#read(this.#dataAt + at, length, crc);
+    const { object } = this.description;
+    if (object === undefined) return this.#read(this.#dataAt + at, length, crc);
+    const [stored, bytes, from] = [ObjectBytes.of(object.key), alignedBuffer(length), object.dataAt + at];
+    bytes.set(stored.read({ from, to: from + length }));
+    if (crc === undefined || crc32c(bytes) === crc) return bytes;
+    stored.forget();
+    throw this.#damage();
   }
 
   /** Checks sections that only DuckDB reads, and the footer. */
   check(sections: Iterable<Section>): void {
     const at = this.description.dataBytes;
     const length = Math.max(0, fstatSync(this.#handle).size - this.#dataAt - at);
-    for (const section of [...sections, { at, length, crc: this.#read(0, HEAD_BYTES).readUInt32LE(12) }]) {
+    for (const section of [...sections, { at, length, crc: this.head.checksum }]) {
       let crc = 0;
       for (let done = 0; done < section.length; done += piece.length) {
         const bytes = piece.subarray(0, section.length - done);
@@ -133,28 +164,28 @@ export class PartFile implements Disposable {
   }
 
   #readHead(): Head {
-    const start = this.#read(0, HEAD_BYTES);
-    const length = start.readUInt32LE(4);
-    if (start.toString('latin1', 0, 4) !== MAGIC || length === 0 || length > fstatSync(this.#handle).size)
-      throw this.#damage();
-    const description = JSON.parse(this.#read(HEAD_BYTES, length, start.readUInt32LE(8)).toString()) as Description;
-    if (description.format !== FORMAT) throw new DamagedStoreError(`${this.path} is of another release`);
-    const head = { description, dataAt: HEAD_BYTES + length };
+    const length = this.#read(0, HEAD_BYTES).readUInt32LE(4);
+    if (length > fstatSync(this.#handle).size) throw this.#damage();
+    const head = headIn(this.#read(0, HEAD_BYTES + length), this.path);
     heads.set(this.path, head);
     return head;
   }
 
-  /** The bytes end at a multiple of 8 in memory, so that the numbers at the end of a page can be used in place. */
   #read(at: number, length: number, crc?: number): Buffer {
-    // With room behind them, which saves `Deltas` a copy.
-    const end = Math.ceil(length / 8) * 8;
-    const bytes = Buffer.allocUnsafe(end + 8).subarray(end - length, end);
+    const bytes = alignedBuffer(length);
     const isWhole = readSync(this.#handle, bytes, 0, length, at) === length;
     if (!isWhole || (crc !== undefined && crc32c(bytes) !== crc)) throw this.#damage();
     return bytes;
   }
 
   #damage(): DamagedStoreError {
-    return new DamagedStoreError(`${this.path} is cut off, or does not match its checksum`, { cause: this.path });
+    return damageIn(this.path);
   }
+}
+
+/** It ends at a multiple of 8 in memory, so that the numbers at the end of a page can be used in place. */
+function alignedBuffer(length: number): Buffer {
+  // With room behind it, which saves `Deltas` a copy.
+  const end = Math.ceil(length / 8) * 8;
+  return Buffer.allocUnsafe(end + 8).subarray(end - length, end);
 }

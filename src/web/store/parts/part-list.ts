@@ -5,8 +5,8 @@ import { shapeAt } from '../columns/shape.ts';
 import { adoptPart } from './copy.ts';
 import { mergedRows, rowsOf } from './merge.ts';
 import { namesIn, newPart, type Part, partsIn } from './names.ts';
-import { writeOutline } from './outline.ts';
-import { DamagedStoreError, type Description, describePart, type Origin, PartFile } from './part-file.ts';
+import { writeOutline, writeStub } from './outline.ts';
+import { DamagedStoreError, type Description, type Head, headOf, type Origin, PartFile } from './part-file.ts';
 import { type Rows, writePart, writeWhole } from './part-writer.ts';
 
 /** A part whose records name more schemas is not used, because each query would have to check all of them. */
@@ -25,7 +25,13 @@ export interface KnownPart extends Part, Pick<Origin, 'epoch' | 'revision' | 'an
   readonly rowCount: number;
   readonly fileBytes: number;
   readonly hasKeys: boolean;
+  /** Whether the file has no data, as an outline or a stub. */
   readonly isOutline: boolean;
+  readonly object: Description['object'];
+  /** See Head. */
+  readonly checksum: number;
+  /** When this process has first known it, by `performance.now`. */
+  readonly addedMs: number;
   /** The size that it has, or had, as a whole part. */
   readonly dataBytes: number;
   /** Its share of the limits of a part. */
@@ -83,15 +89,53 @@ export class PartList {
       this.deleteReplaced(Number.POSITIVE_INFINITY);
   }
 
-  #add(offsets: Omit<Part, 'path'>, write: (path: string) => void): void {
+  /** Replaces a stub by the bytes of its object. False if they are not that part. */
+  refill(stub: KnownPart, bytes: Buffer): boolean {
+    try {
+      const isWhole = bytes.length > stub.object!.dataAt + stub.dataBytes;
+      if (!isWhole || !adoptPart(bytes, undefined, stub)) return false;
+    } catch (error) {
+      if (error instanceof DamagedStoreError) return false;
+      throw error;
+    }
+    this.#add(stub, (path) => writeWhole(path, [bytes]));
+    return true;
+  }
+
+  /** Writes stubs for objects, each from its offset `first` on, in place of the parts that they overlap. They ascend. */
+  addStubs(
+    stubs: readonly { readonly key: string; readonly head: Head; readonly first: number }[],
+    revision: string,
+  ): void {
+    const [from, to] = [stubs[0]?.first ?? 0, stubs.at(-1)?.head.description.next ?? 0];
+    const overlaps = ({ first, next }: Part): boolean =>
+      first < to && next > from && stubs.some((stub) => first < stub.head.description.next && next > stub.first);
+    // A part that reaches beyond a stub would hide it.
+    this.deleteReplaced(Number.POSITIVE_INFINITY);
+    this.drop(overlaps);
+    const added: KnownPart[] = [];
+    try {
+      for (const { key, head, first } of stubs)
+        added.push(this.#write({ first, next: head.description.next }, (path) => writeStub(path, head, key, revision)));
+    } finally {
+      this.all = [...this.all, ...added].sort((a, b) => a.first - b.first);
+    }
+  }
+
+  #write(offsets: Omit<Part, 'path'>, write: (path: string) => void): KnownPart {
     const part = newPart(this.#folder, offsets.first, offsets.next);
     // The folder may have been deleted.
     mkdirSync(this.#folder, PRIVATE_FOLDER);
     write(part.path);
+    return this.#known(part);
+  }
+
+  #add(offsets: Omit<Part, 'path'>, write: (path: string) => void): void {
+    const part = this.#write(offsets, write);
     const isReplaced = ({ first, next }: Part): boolean => first < part.next && next > part.first;
     for (const old of this.all.filter(isReplaced))
       this.#replaced.push({ ...old, untilMs: performance.now() + REPLACED_MS });
-    this.all = [...this.all.filter((each) => !isReplaced(each)), this.#known(part)].sort((a, b) => a.first - b.first);
+    this.all = [...this.all.filter((each) => !isReplaced(each)), part].sort((a, b) => a.first - b.first);
   }
 
   /** Merges some small parts of those that `isCurrent`. Returns whether there were any. */
@@ -116,18 +160,21 @@ export class PartList {
     return true;
   }
 
-  /** Leaves only the outline of a part. */
-  evict(old: KnownPart): void {
-    let description: Description;
+  /** Leaves only a stub of a part if the object `key` is a copy of it, and otherwise its outline. */
+  evict(old: KnownPart, key?: string): void {
     try {
-      description = describePart(old.path);
+      const head = headOf(old.path);
+      // A query must find either the part or its stub.
+      if (key !== undefined) this.#add(old, (path) => writeStub(path, head, key, old.revision));
+      else {
+        // First, since the disk may be full.
+        this.drop((part) => part === old);
+        this.#add(old, (path) => writeOutline(path, head.description));
+      }
     } finally {
-      // First, since the disk may be full.
       this.drop((part) => part === old);
+      this.deleteReplaced(Number.POSITIVE_INFINITY);
     }
-    const outline = newPart(this.#folder, old.first, old.next);
-    writeOutline(outline.path, description);
-    this.all = [...this.all, this.#known(outline)].sort((a, b) => a.first - b.first);
   }
 
   /** Returns the number of parts that it has deleted. */
@@ -153,7 +200,8 @@ export class PartList {
   }
 
   #known(part: Part): KnownPart {
-    const { epoch, revision, analyzer, rowCount, bytes, shape, dataBytes, isOutline = false } = describePart(part.path);
+    const { description, checksum } = headOf(part.path);
+    const { epoch, revision, analyzer, rowCount, bytes, shape, dataBytes, object } = description;
     const weight = Math.max(Math.max(1, rowCount) / this.#rowsMax, bytes / BYTES_MAX);
     const hasKeys = shapeAt(shape, ['_key']) !== undefined;
     return {
@@ -164,7 +212,10 @@ export class PartList {
       rowCount,
       weight,
       hasKeys,
-      isOutline,
+      isOutline: description.isOutline === true || object !== undefined,
+      object,
+      checksum,
+      addedMs: performance.now(),
       dataBytes,
       fileBytes: statSync(part.path).size,
     };

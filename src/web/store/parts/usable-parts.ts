@@ -1,3 +1,6 @@
+import { existsSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { LRUCache } from 'lru-cache';
 import { isMissingPath, LongSteps } from '../../../base/index.ts';
 import type { SearchablePartition } from '../../api/index.ts';
@@ -62,6 +65,22 @@ export async function usableParts(
     if (!isCurrent) onInvalid({ kind: 'outdated', path });
     return isCurrent;
   });
+}
+
+/** The part itself, or the file that has taken its place because it has left the disk or returned to it. */
+export function presentPart(part: UsablePart): UsablePart {
+  if (existsSync(part.path)) return part;
+  const { first, next, epoch, revision, analyzer, schemas } = part.summary;
+  const path = partsIn(dirname(part.path)).find((each) => each.first <= part.from && each.next === next)?.path;
+  const summary = path === undefined ? undefined : summaryOf(path);
+  const isSame =
+    summary?.first === first &&
+    summary.isOutline !== true &&
+    isDeepStrictEqual(
+      [summary.epoch, summary.revision, summary.analyzer, summary.schemas],
+      [epoch, revision, analyzer, schemas],
+    );
+  return isSame ? { ...part, path: path!, summary } : part;
 }
 
 function summaryOf(path: string): Summary {

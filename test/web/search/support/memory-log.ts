@@ -10,7 +10,8 @@ import type { SearchTask } from '../../../../src/web/search/request/task.ts';
 import statisticsCollector from '../../../../src/web/search/score/statistics.worker.ts';
 import type { LeaderTools } from '../../../../src/web/store/follower/leader-parts.ts';
 import { PartitionIndex } from '../../../../src/web/store/follower/partition-index.ts';
-import type { StoredPartition } from '../../../../src/web/store/index.ts';
+import type { LogSource, StoredPartition } from '../../../../src/web/store/index.ts';
+import type { ObjectTools } from '../../../../src/web/store/objects/stored-parts.ts';
 
 export const NO_SCHEMAS = { byId: async () => undefined };
 
@@ -24,6 +25,15 @@ export class MemoryLog {
   unreadable = -1;
   /** Where the parts of `facts.leaderId` come from. */
   leader: LeaderTools = { leaderParts: async () => null, partChunk: async () => null };
+  /** The object store, for a partition with `facts.objects`. */
+  objects: Omit<ObjectTools, keyof LogSource> = {
+    readObject: async () => 'down',
+    downloadObject: assert.fail,
+    listObjects: async () => assert.fail(),
+    putObject: async () => assert.fail(),
+    transfer: { isBusy: false },
+    onExchanged() {},
+  };
   /** Replaces what the server would say. */
   facts: Partial<StoredPartition> = {};
   /** Parts that the indexer or a search has found damaged. */
@@ -69,6 +79,7 @@ export class MemoryLog {
       decoder: new Decoder(NO_SCHEMAS),
       partRows,
       ...this.leader,
+      ...this.objects,
       onDamage,
     };
     return new PartitionIndex(this.#folder, this.partition, tools);

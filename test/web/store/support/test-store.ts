@@ -46,6 +46,7 @@ export class TestStore implements AsyncDisposable {
         ...facts,
         dataDir,
         settings: [
+          ...Object.entries(all).map(([name, value]) => [name, String(value)] as const),
           ['sql.niceness', '0'],
           ['sql.queries.max', '1'],
         ] as const,

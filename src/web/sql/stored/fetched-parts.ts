@@ -1,0 +1,54 @@
+import { randomUUID } from 'node:crypto';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { Limiter } from '../../../base/index.ts';
+import type { Section } from '../../store/index.ts';
+import type { Store } from '../engine/parts.ts';
+import type { DescribedPart } from './parquet-rows.ts';
+
+const PARTS_AT_ONCE = 8;
+/** Exceeds the footer of a part with the most columns. */
+const FOOTER_BYTES_MAX = 2 ** 24;
+
+/** Files for the parts in the object store, with only the columns that one query reads. */
+export class FetchedParts {
+  readonly #store: Store;
+  /** With the places of the columns that each file has. */
+  readonly #files = new Map<DescribedPart, { readonly path: string; columns?: ReadonlySet<number> }>();
+
+  constructor(store: Store) {
+    this.#store = store;
+  }
+
+  /** Returns the path of an empty file. No name is used again, since DuckDB may remember what a file had. */
+  add(part: DescribedPart): string {
+    const path = join(this.#store.folder, randomUUID());
+    writeFileSync(path, '', { flag: 'wx', mode: 0o600 });
+    this.#files.set(part, { path });
+    return path;
+  }
+
+  /** Returns the reason if some columns cannot be fetched. */
+  async fetch(columnsOf: (part: DescribedPart) => readonly Section[]): Promise<string | undefined> {
+    const limiter = new Limiter(PARTS_AT_ONCE);
+    let problem: string | undefined;
+    const fetchPart = async (part: DescribedPart): Promise<void> => {
+      const file = this.#files.get(part)!;
+      const missing = columnsOf(part).filter(({ at }) => file.columns?.has(at) !== true);
+      if (problem !== undefined || missing.length === 0) return;
+      const { key, dataAt } = part.description.object!;
+      const ranges = missing.map(({ at, length }) => ({ from: dataAt + at, to: dataAt + at + length }));
+      const footerAt = dataAt + part.description.dataBytes;
+      if (file.columns === undefined)
+        ranges.push({ from: 0, to: dataAt }, { from: footerAt, to: footerAt + FOOTER_BYTES_MAX });
+      const failure = await this.#store.fill({ key, path: file.path, ranges }).catch((error: Error) => error);
+      if (failure === 'missing' || failure === 'damaged')
+        this.#store.invalidate({ kind: failure === 'missing' ? 'outdated' : failure, path: part.path });
+      if (failure instanceof Error) problem ??= failure.message;
+      else if (failure !== null) problem ??= `${key} cannot be read from the object store`;
+      else file.columns = new Set([...(file.columns ?? []), ...missing.map(({ at }) => at)]);
+    };
+    await Promise.all(this.#files.keys().map((part) => limiter.run(() => fetchPart(part))));
+    return problem;
+  }
+}

@@ -1,0 +1,106 @@
+import { Limiter } from '../../../base/index.ts';
+import type { ObjectStore } from '../../../object-store/index.ts';
+import type { WebHost } from '../../api/index.ts';
+
+const READS_MAX = 48;
+/** A range that takes longer counts as a failure of the store: a search has 25 s. */
+const READ_MS = 10_000;
+/** After a failure, reads fail at once for this long, so that each search does not wait for the retries again. */
+const PAUSE_MS = 2_000;
+const WARNING_MS = 60_000;
+
+export interface ObjectRange {
+  readonly key: string;
+  readonly from: number;
+  readonly to: number;
+}
+
+/** `damaged`: the object ends before the range. `down`: the store gives no answer about it. */
+export type ReadFailure = 'missing' | 'damaged' | 'down';
+
+/** The states of `readInto`. 0 stands for none yet. */
+export const READ_STATES = [undefined, 'done', 'missing', 'damaged', 'down'] as const;
+
+/** The methods of the main thread by which other threads reach the parts in the object store. */
+export interface ObjectMethods {
+  /** Gives fewer bytes if the object ends within the range. */
+  readonly readObject: (range: ObjectRange) => Promise<Uint8Array | ReadFailure>;
+  /** For a thread that blocks: fills `into`, and then notifies element 0 of `state`. */
+  readonly readInto: (read: ObjectRange & { readonly into: Uint8Array; readonly state: Int32Array }) => Promise<void>;
+  readonly downloadObject: (key: string) => Promise<Uint8Array | 'missing'>;
+  readonly listObjects: (which: { readonly prefix: string; readonly after: string }) => Promise<string[]>;
+  readonly putObject: (object: { readonly key: string; readonly bytes: Uint8Array }) => Promise<void>;
+}
+
+/** The server's object store, which is opened at its first use. Only the node deletes from it. */
+export class ObjectAccess {
+  readonly methods: ObjectMethods = {
+    readObject: (range) => this.#reads.run(() => this.#read(range)),
+    // It passes the queue, since its thread serves nobody meanwhile.
+    readInto: async ({ into, state, ...range }) => {
+      const read = await this.#read(range);
+      if (typeof read !== 'string') into.set(read.subarray(0, into.length));
+      const outcome = typeof read === 'string' ? read : read.length < into.length ? 'damaged' : 'done';
+      Atomics.store(state, 0, READ_STATES.indexOf(outcome));
+      Atomics.notify(state, 0);
+    },
+    downloadObject: async (key) =>
+      (await this.#open()).get(key).catch((error: unknown) => {
+        if (reasonOf(error) === 'missing') return 'missing' as const;
+        throw error;
+      }),
+    listObjects: async ({ prefix, after }) => {
+      const keys: string[] = [];
+      for await (const { key } of (await this.#open()).list(prefix, after)) keys.push(key);
+      return keys;
+    },
+    // One request, so that a crash leaves no unfinished upload.
+    putObject: async ({ key, bytes }) =>
+      (await this.#open()).put(key, Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)),
+  };
+  readonly #host: Pick<WebHost, 'config' | 'logger'>;
+  readonly #reads = new Limiter(READS_MAX);
+  #store: Promise<ObjectStore> | undefined;
+  #failedMs = Number.NEGATIVE_INFINITY;
+  #warnedMs = Number.NEGATIVE_INFINITY;
+
+  constructor(host: Pick<WebHost, 'config' | 'logger'>) {
+    this.#host = host;
+  }
+
+  async close(): Promise<void> {
+    const store = this.#store;
+    this.#store = Promise.reject(new Error('the web process ends'));
+    this.#store.catch(() => {});
+    await (await store?.catch(() => undefined))?.close();
+  }
+
+  #open(): Promise<ObjectStore> {
+    this.#store ??= import('../../../object-store/index.ts').then(({ configuredObjectStore, openObjectStore }) => {
+      const settings = configuredObjectStore(this.#host.config);
+      if (settings === undefined) throw new Error('this node has no object store: set object.store.url');
+      return openObjectStore(settings, { exists: true });
+    });
+    return this.#store;
+  }
+
+  async #read({ key, from, to }: ObjectRange): Promise<Uint8Array | ReadFailure> {
+    if (performance.now() - this.#failedMs < PAUSE_MS) return 'down';
+    try {
+      return await (await this.#open()).get(key, { from, to }, AbortSignal.timeout(READ_MS));
+    } catch (error) {
+      if (reasonOf(error) === 'missing') return 'missing';
+      if (reasonOf(error) === 'invalid') return 'damaged';
+      this.#failedMs = performance.now();
+      if (this.#failedMs - this.#warnedMs < WARNING_MS) return 'down';
+      this.#warnedMs = this.#failedMs;
+      const problem = `cannot read the search index in the object store, so queries scan: ${(error as Error).message}`;
+      this.#host.logger.warn({ key }, problem);
+      return 'down';
+    }
+  }
+}
+
+function reasonOf(error: unknown): unknown {
+  return (error as { readonly reason?: unknown } | undefined)?.reason;
+}
