@@ -125,7 +125,9 @@ async function candidatesIn(
   const prefilter = or(words.map((word) => wordsPrefilter('_key_word', [word])));
   for (const [partition, parts] of Map.groupBy(reader.parts, (part) => part.partition)) {
     let left = countMax;
-    for (const part of parts.toReversed()) {
+    parts.reverse();
+    threadTables(cacheBytes).expect(reader, { parts }, (table, rows) => table.withKeyWords(prefilter, rows).length > 0);
+    for (const part of parts) {
       if (left === 0) break;
       await threadTables(cacheBytes).read(reader, part, (table, { from, to }) => {
         const rows = table.withKeyWords(prefilter, table.rowsIn(from, to)).subarray(-left);

@@ -20,11 +20,17 @@ const makeCollector: MakeCollector<FindTask, readonly ScanRange[]> = (
   { cacheBytes },
 ) => {
   const { clause } = queryClause(filter);
+  let rehearsed: typeof clause | undefined;
   const skips: ScanRange[] = [];
   const addParts = async (reader: PartReader): Promise<void> => {
     for (const [partition, parts] of Map.groupBy(reader.parts, (part) => part.partition)) {
       let left = hitsMax;
-      for (const part of isNewestFirst ? parts.toReversed() : parts) {
+      if (isNewestFirst) parts.reverse();
+      threadTables(cacheBytes).expect(reader, { parts }, (table, rows) => {
+        rehearsed ??= queryClause(filter).clause;
+        return possibleRows(rehearsed, table, rows).rows.length > 0;
+      });
+      for (const part of parts) {
         if (left <= 0) break;
         await threadTables(cacheBytes).read(reader, part, (table, range) => {
           const { rows, isExact } = reader.repeatable(() =>

@@ -10,6 +10,7 @@ import {
   StartAgain,
 } from '../../read/index.ts';
 import { offsetCount, type ScanRange } from '../../scan/index.ts';
+import type { UsablePart } from '../../store/index.ts';
 import { type Document, idOf, type Place, toDocument } from '../document/document.ts';
 import { findField } from '../document/field.ts';
 import { needsOf } from '../document/needs.ts';
@@ -46,6 +47,8 @@ class SearchCollector implements Collector<Findings> {
   /** The documents of the best rows, by id. */
   readonly #contents = new Map<string, Document>();
   #reader: PartReader | undefined;
+  /** The query for rehearsals, which must leave nothing in that of the request. */
+  #rehearsed: SearchRequest['clause'] | undefined;
   #candidatesMax = 0;
   #unresolved: string | undefined;
   #isCut = false;
@@ -76,13 +79,25 @@ class SearchCollector implements Collector<Findings> {
       part,
       best: (this.#request.size > 0 ? bestIn?.(reader.describe(part)) : undefined) ?? -sign * Number.MAX_VALUE,
     }));
-    for (const { part, best } of ranked.sort((a, b) => sign * (a.best - b.best))) {
-      if (part.summary.rowCount === 0 || this.#hasEnough(best)) reader.covered.push(part);
+    ranked.sort((a, b) => sign * (a.best - b.best));
+    const outside = new Map<UsablePart, boolean>();
+    const isWanted = (part: UsablePart): boolean =>
+      (part.summary.isOutline ?? part.summary.object) === undefined ||
+      !outside.getOrInsertComputed(part, () => isOutside(this.#request.clause.prefilter, reader.describe(part)));
+    tables.expect(reader, { parts: ranked.map(({ part }) => part), isWanted }, this.#rehearse);
+    for (const { part, best } of ranked) {
+      if (part.summary.rowCount === 0 || this.#hasEnough(best) || !isWanted(part)) reader.covered.push(part);
       else if (part.summary.isOutline !== true)
         await tables.read(reader, part, (table, range) => this.#search(table, range, part.isExact));
-      else if (isOutside(this.#request.clause.prefilter, reader.describe(part))) reader.covered.push(part);
     }
   }
+
+  readonly #rehearse = (table: Table, rows: Rows): boolean => {
+    this.#rehearsed ??= compileTask(this.#task).clause;
+    return this.#tally.needsOnlyCount
+      ? countRows(this.#rehearsed, table, rows) > 0
+      : possibleRows(this.#rehearsed, table, rows).rows.length > 0;
+  };
 
   addRecord(record: KafkaRecord, partition: number): unknown {
     if (this.#tally.skips(record.timestamp) || this.#rawForRecords?.canSkipRecord(record) === true) return;

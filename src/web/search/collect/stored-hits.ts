@@ -27,6 +27,8 @@ export async function storedHits(
 ): Promise<void> {
   if (sourceNames === undefined || fields !== undefined || highlight !== undefined || named.size > 0) return;
   const paths = sourceNames.map((name) => ['value', ...name.split('.')]);
+  // Few parts have hits, so none is loaded ahead.
+  reader.expect({ parts: [] });
   for (const part of places.length === 0 ? [] : reader.parts) {
     const offsets = places
       .flatMap(({ partition, offset }) =>
