@@ -11,7 +11,7 @@ const noise = createHash('shake128', { outputLength: 1_100_000 }).update('batche
 
 function assertAsLibrary(from: number, length: number): void {
   assert.equal(
-    batchCrc(noise, from, from + length),
+    batchCrc(noise, from, from + length) >>> 0,
     crc32c(noise.subarray(from, from + length)),
     `${length} at ${from}`,
   );

@@ -1,4 +1,4 @@
-import { crc32c } from '@node-rs/crc32';
+import { batchCrc } from '../../protocol/index.ts';
 import type { Index } from '../../raft/index.ts';
 import type { SegmentImage } from '../state/segment-image.ts';
 import type { Offset, TimestampMs } from '../types.ts';
@@ -43,11 +43,11 @@ export function writeRow(bytes: Buffer, at: number, { baseOffset, firstIndex }: 
   bytes.writeInt32LE(Math.min(INT32_MAX, row.index - firstIndex), at + 8);
   bytes.writeDoubleLE(row.maxTimestamp, at + 12);
   bytes.writeInt32LE(Math.max(0, row.maxTimestampOffset - baseOffset), at + 20);
-  bytes.writeUInt32LE(crcOf(bytes, at, baseOffset), at + CRC_AT);
+  bytes.writeInt32LE(crcOf(bytes, at, baseOffset), at + CRC_AT);
 }
 
 export function isIntactRow(bytes: Buffer, at: number, { baseOffset }: IndexBase): boolean {
-  return at + ROW_BYTES <= bytes.length && bytes.readUInt32LE(at + CRC_AT) === crcOf(bytes, at, baseOffset);
+  return at + ROW_BYTES <= bytes.length && bytes.readInt32LE(at + CRC_AT) === crcOf(bytes, at, baseOffset);
 }
 
 export function readRow(bytes: Buffer, at: number, { baseOffset, firstIndex }: IndexBase): IndexRow {
@@ -62,5 +62,5 @@ export function readRow(bytes: Buffer, at: number, { baseOffset, firstIndex }: I
 }
 
 function crcOf(bytes: Buffer, at: number, baseOffset: Offset): number {
-  return crc32c(bytes.subarray(at, at + CRC_AT), baseOffset >>> 0);
+  return batchCrc(bytes, at, at + CRC_AT, baseOffset >>> 0);
 }

@@ -81,7 +81,7 @@ export function checkBatch(segment: Segment, buffer: Buffer, at: number, positio
   if (epoch > 0 && batchHeader.partitionLeaderEpoch(buffer, at) !== epoch) {
     throw damaged(segment, position, `the leader epoch of the batch is not ${epoch}`);
   }
-  if (batchHeader.computeCrc(buffer, at) !== batchHeader.crc(buffer, at)) {
+  if (!batchHeader.hasValidCrc(buffer, at)) {
     throw damaged(segment, position, 'the CRC of the batch is wrong');
   }
 }

@@ -30,13 +30,16 @@ interface Folder {
 /** One for each thread; null where it cannot run. */
 let folder: WasmProgram<Folder> | null | undefined;
 
-/** CRC-32C of [from, to), which must be within `bytes`, by the fastest method for that size. */
-export function batchCrc(bytes: Buffer, from: number, to: number): number {
-  if (to - from <= LOOP_BYTES_MAX) return loopCrc(bytes, from, to);
-  let crc = 0;
+/**
+ * CRC-32C of [from, to), which must be within `bytes`, by the fastest method for that size. Continues `before`. The
+ * result is an int32, since V8 allocates for larger numbers.
+ */
+export function batchCrc(bytes: Buffer, from: number, to: number, before = 0): number {
+  if (to - from <= LOOP_BYTES_MAX) return loopCrc(bytes, from, to, before);
+  let crc = before;
   for (let at = from; at < to; at += PIECE_BYTES_MAX)
     crc = continueCrc(bytes.subarray(at, Math.min(to, at + PIECE_BYTES_MAX)), crc);
-  return crc;
+  return crc | 0;
 }
 
 function continueCrc(piece: Buffer, before: number): number {
@@ -55,8 +58,8 @@ function continueCrc(piece: Buffer, before: number): number {
   return crc32c(memory.subarray(0, RESULT_BYTES), 0xffff_ffff);
 }
 
-function loopCrc(bytes: Buffer, from: number, to: number): number {
-  let crc = -1;
+function loopCrc(bytes: Buffer, from: number, to: number, before: number): number {
+  let crc = ~before;
   let at = from;
   for (; at + 4 <= to; at += 4) {
     crc =
@@ -66,5 +69,5 @@ function loopCrc(bytes: Buffer, from: number, to: number): number {
       REMAINDERS[(crc >>> 24) ^ bytes[at + 3]!]!;
   }
   for (; at < to; at++) crc = (crc >>> 8) ^ REMAINDERS[(crc ^ bytes[at]!) & 255]!;
-  return ~crc >>> 0;
+  return ~crc;
 }

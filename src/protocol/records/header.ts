@@ -76,6 +76,14 @@ export function signedCrc(buffer: Buffer, at: number): number {
 
 /** The CRC-32C computed from the batch. */
 export function computeCrc(buffer: Buffer, at: number): number {
+  return computeSignedCrc(buffer, at) >>> 0;
+}
+
+export function hasValidCrc(buffer: Buffer, at: number): boolean {
+  return computeSignedCrc(buffer, at) === signedCrc(buffer, at);
+}
+
+function computeSignedCrc(buffer: Buffer, at: number): number {
   return batchCrc(buffer, at + CRC_FROM, Math.min(buffer.length, at + sizeBytes(buffer, at)));
 }
 

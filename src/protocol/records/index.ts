@@ -1,3 +1,4 @@
+export { batchCrc } from './batch-crc.ts';
 export { type BatchOptions, buildBatch, RecordBatchBuilder, type RecordInput } from './build.ts';
 export { ChunkCompressor } from './chunks.ts';
 export { compress, decompress, withDecompressed } from './compression.ts';

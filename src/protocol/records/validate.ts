@@ -33,7 +33,7 @@ export function batchSizeBytes(buffer: Buffer, at: number, end: number): number 
  */
 export function validateBatch(buffer: Buffer, at: number, end: number): number {
   const sizeBytes = batchSizeBytes(buffer, at, end);
-  if (header.crc(buffer, at) !== header.computeCrc(buffer, at)) {
+  if (!header.hasValidCrc(buffer, at)) {
     throw new RecordsError('corrupt', `record batch at ${at} fails its CRC`);
   }
   return sizeBytes;

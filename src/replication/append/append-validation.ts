@@ -141,7 +141,7 @@ function checkFraming(records: Buffer, options: AppendOptions, settings: Partiti
   }
   const tooLarge = checkSize(sizeBytes, settings);
   if (tooLarge !== undefined) return tooLarge;
-  if (batchHeader.crc(records, 0) !== batchHeader.computeCrc(records, 0)) {
+  if (!batchHeader.hasValidCrc(records, 0)) {
     return refusedEarly(ErrorCode.CORRUPT_MESSAGE, 'The record batch does not match its checksum; send it again.');
   }
   return undefined;

@@ -15,7 +15,7 @@ export function checkChunk(bytes: Buffer, chunk: Chunk): void {
   let expected = chunk.firstOffset;
   for (let at = 0; at < end; at += batchHeader.sizeBytes(bytes, at)) {
     if (!hasBatch(bytes, at, end)) throw damaged(chunk, at, 'there is no whole batch');
-    if (batchHeader.computeCrc(bytes, at) !== batchHeader.crc(bytes, at)) {
+    if (!batchHeader.hasValidCrc(bytes, at)) {
       throw damaged(chunk, at, 'the CRC of the batch is wrong');
     }
     const baseOffset = batchHeader.baseOffset(bytes, at);

@@ -117,7 +117,7 @@ async function* intact(reader: PartitionReader, batches: Buffer): AsyncGenerator
   let from = 0;
   for (const at of iterateBatches(batches)) {
     const isThere = batchHeader.lastOffset(batches, at) >= reader.logStartOffset;
-    if (isThere && batchHeader.crc(batches, at) === batchHeader.computeCrc(batches, at)) continue;
+    if (isThere && batchHeader.hasValidCrc(batches, at)) continue;
     if (at > from) yield batches.subarray(from, at);
     from = at + batchHeader.sizeBytes(batches, at);
     if (!isThere) continue;

@@ -130,7 +130,7 @@ export class SliceScan {
   }
 
   #scanBatch(view: Buffer, at: number, maySkip: boolean): undefined | Promise<void> {
-    if (batchHeader.crc(view, at) !== batchHeader.computeCrc(view, at)) {
+    if (!batchHeader.hasValidCrc(view, at)) {
       throw new RecordsError('corrupt', 'the CRC of the batch is wrong');
     }
     const batch = uncompressedBatch(view, at);
