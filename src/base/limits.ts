@@ -16,7 +16,7 @@ export const DEFAULT_LIMITS = {
   walErasureDelayMs: 30_000,
   /** Least time between two such erasures, each of which costs a checkpoint and a write of the whole WAL. */
   walErasureIntervalMs: 600_000,
-  /** Places of evicted entries at the front of a memory tail. With more, its array is copied once half of it is free. */
+  /** Free places that the array of a memory tail may keep, beyond three for each of its entries. */
   tailFreePlacesMax: 1024,
   /** Logs that compaction prepares together, because a checkpoint must follow before any of them is compacted. */
   compactionLogsPerCheckpoint: 16,

@@ -154,7 +154,7 @@ export const serverSettings: readonly Setting[] = [
   long(
     'memory.tail.bytes',
     67_108_864,
-    'Memory for the newest records of all partitions, from which consumers and replicas are served. Producers wait while it is full of records that are not in segments yet, or not on a replica that keeps up. Each batch counts 250 bytes more.',
+    'Memory for the newest records of all partitions, from which consumers and replicas are served. Producers wait while it is full of records that are not in segments yet, or not on a replica that keeps up. Each batch counts 200 bytes more.',
     {
       min: 1_048_576,
     },

@@ -9,7 +9,8 @@ export interface FileUse {
 
 interface CachedFile {
   readonly opening: Promise<DiskFile>;
-  isOpen: boolean;
+  /** Set once it is open. */
+  file: DiskFile | undefined;
   users: number;
 }
 
@@ -48,12 +49,12 @@ export class FileCache {
     const key = path + (use.direct === true ? DIRECT : '') + (use.dataSync === true ? SYNCED : '');
     let cached = this.#files.get(key);
     // A reader may be failing to open the file that is to be created.
-    while (use.create === true && cached?.isOpen === false) {
+    while (use.create === true && cached !== undefined && cached.file === undefined) {
       await cached.opening.catch(() => undefined);
       cached = this.#files.get(key);
     }
     if (cached === undefined) {
-      cached = { opening: this.#disk.open(path, { write: true, ...use }), isOpen: false, users: 0 };
+      cached = { opening: this.#disk.open(path, { write: true, ...use }), file: undefined, users: 0 };
     } else {
       this.#files.delete(key);
     }
@@ -61,12 +62,11 @@ export class FileCache {
     cached.users++;
     if (this.#files.size > this.#filesMax) this.#closeOldest();
     try {
-      const file = await cached.opening;
-      cached.isOpen = true;
-      return await action(file);
+      cached.file ??= await cached.opening;
+      return await action(cached.file);
     } catch (error) {
       // Do not cache a file that could not be opened.
-      if (!cached.isOpen && this.#files.get(key) === cached) this.#files.delete(key);
+      if (cached.file === undefined && this.#files.get(key) === cached) this.#files.delete(key);
       throw error;
     } finally {
       cached.users--;

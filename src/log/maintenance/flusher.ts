@@ -23,7 +23,7 @@ const URGENT_SHARE = 5 / 8;
 /** Flushes for memory end at this share. */
 const RELIEVED_SHARE = 1 / 4;
 /** Flushes of small logs end earlier. The later such a log is flushed, the more batches share the cost of its write. */
-const RELIEVED_SMALL_SHARE = 3 / 8;
+const RELIEVED_SMALL_SHARE = 7 / 16;
 const DISK_FULL_RETRY_MS = 1000;
 /**
  * Batches that were written directly are flushed at this share of `flushLogBytes`. That takes no write, and each direct
@@ -44,6 +44,7 @@ const CLOSING_FLUSH_MS = 500;
 const REPLAYED_WAL_FILES = 2;
 /** Logs with at most this many unflushed bytes in older files write them to the newest one when the node stops. */
 const CLOSING_CARRY_BYTES_MAX = 1_024;
+const NOT_FLUSHED = Promise.resolve();
 
 interface RoomWaiter {
   readonly isWalFull: boolean;
@@ -278,22 +279,24 @@ export class Flusher {
     if (this.#options.budget.isFull) this.#isMemoryShort = true;
   }
 
-  async #flushUnlessHeld(log: MaintainedLog, extent: FlushExtent = 'all'): Promise<void> {
+  /** Never rejects. */
+  #flushUnlessHeld(log: MaintainedLog, extent: FlushExtent = 'all'): Promise<void> {
     const { entryLog } = log;
     if (extent === 'all') this.#aged.delete(log);
-    if (this.#space.flushError !== undefined || this.queue.failure !== undefined) return;
+    if (this.#space.flushError !== undefined || this.queue.failure !== undefined) return NOT_FLUSHED;
     if (this.#held.has(entryLog)) {
       this.#held.set(entryLog, log);
-      return;
+      return NOT_FLUSHED;
     }
-    if (entryLog.failure?.reason === 'damaged') return;
+    if (entryLog.failure?.reason === 'damaged') return NOT_FLUSHED;
+    const end = (): void => void this.#flushing.delete(entryLog);
     // Errors are noted before a job that waits for this flush goes on.
-    const flushing = this.#options.writer.flush(log, extent).catch((error: unknown) => {
+    const flushing = this.#options.writer.flush(log, extent).then(end, (error: unknown) => {
+      end();
       if (!isOffline(log, error)) this.#onError(error);
     });
     this.#flushing.set(entryLog, flushing);
-    await flushing;
-    this.#flushing.delete(entryLog);
+    return flushing;
   }
 
   /** The unflushed entries of a damaged log stay in the write-ahead log. Errors: DiskError. */

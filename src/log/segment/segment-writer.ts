@@ -348,27 +348,17 @@ export class SegmentWriter {
   }
 
   /** Writes the part of `entries` that belongs to [from, to) of the file. `entries` begin at the end of the segment. */
-  async #write(
-    segment: Segment,
-    entries: readonly TailEntry[],
-    from: number,
-    to: number,
-    direct: boolean,
-  ): Promise<void> {
+  #write(segment: Segment, entries: readonly TailEntry[], from: number, to: number, direct: boolean): Promise<void> {
     const bytes = new EntryBytes(entries, segment.sizeBytes, from, to);
     const spare = this.#takeSpare(to - from, direct);
-    if (spare === undefined) await this.#writeStaged(segment, bytes, direct);
-    else {
-      try {
-        await this.#writeThrough(spare, segment, bytes, direct);
-      } finally {
-        if (direct) this.#directSpares!.push(spare);
-        else if (this.#spares.length < SPARES_MAX) this.#spares.push(spare);
-      }
-    }
-    // After the write: a checkpoint may have synced the file meanwhile.
-    this.unsynced.add(segment.path);
-    this.#options.metrics.segmentBytesWritten += to - from;
+    if (spare === undefined) return this.#writeStaged(segment, bytes, direct);
+    const giveBack = (): void => {
+      if (direct) this.#directSpares!.push(spare);
+      else if (this.#spares.length < SPARES_MAX) this.#spares.push(spare);
+    };
+    const written = this.#writeThrough(spare, segment, bytes, direct);
+    written.then(giveBack, giveBack);
+    return written;
   }
 
   /** A buffer for a write of up to four times its size; undefined if there is none. */
@@ -405,7 +395,10 @@ export class SegmentWriter {
         const turn = this.#lane.take(Math.max(count, WRITE_COST_BYTES_MIN));
         if (turn !== undefined) await turn;
         await file.write(staging, 0, count, position);
+        this.#options.metrics.segmentBytesWritten += count;
       }
+      // After the write: a checkpoint may have synced the file meanwhile.
+      this.unsynced.add(segment.path);
     });
   }
 

@@ -91,7 +91,7 @@ export class EntryMemory {
   #add(entry: TailEntry, shared: SharedBuffer): EntryBuffer {
     const buffer = this.#latest?.shared === shared ? this.#latest : this.#bufferOf(shared);
     this.#latest = buffer;
-    buffer.entries.push(entry);
+    buffer.entries[buffer.count++] = entry;
     buffer.usedBytes += entry.memoryBytes;
     this.#usedBytes += entry.memoryBytes;
     this.#heldBytes += ENTRY_OVERHEAD_BYTES;
@@ -101,7 +101,9 @@ export class EntryMemory {
   #bufferOf(shared: SharedBuffer): EntryBuffer {
     let buffer = this.#buffers.get(shared);
     if (buffer === undefined) {
-      buffer = { bytes: shared.bytes, shared, entries: [], usedBytes: 0, memory: this };
+      // Requests resemble each other, and a list that grows allocates three places for each entry.
+      const entries = new Array<TailEntry>(Math.min(this.#latest?.count ?? 1, shared.bytes.length >> 8));
+      buffer = { bytes: shared.bytes, shared, entries, count: 0, usedBytes: 0, memory: this };
       shared.retain();
       this.#buffers.set(shared, buffer);
       this.#heldBytes += heldBytesOf(buffer);
@@ -126,7 +128,7 @@ export class EntryMemory {
 
   #emptyIfSparse(buffer: EntryBuffer): void {
     if (buffer.usedBytes >= heldBytesOf(buffer) * USED_SHARE_MIN || this.#copies.isFilling(buffer.shared)) return;
-    for (const entry of buffer.entries) this.#move(entry, buffer);
+    for (let at = 0; at < buffer.count; at++) this.#move(buffer.entries[at]!, buffer);
   }
 
   #move(entry: TailEntry, buffer: EntryBuffer): void {
@@ -136,8 +138,8 @@ export class EntryMemory {
   }
 }
 
-function heldBytesOf({ bytes, entries }: EntryBuffer): number {
-  return bytes.length + entries.length * ENTRY_OVERHEAD_BYTES;
+function heldBytesOf({ bytes, count }: EntryBuffer): number {
+  return bytes.length + count * ENTRY_OVERHEAD_BYTES;
 }
 
 /** Where `part` begins in `whole`; -1 if it lies elsewhere. */

@@ -23,8 +23,10 @@ export class MemoryTail implements TailHolder {
   endOffset: Offset = 0;
   readonly #budget: TailBudget;
   readonly #limits: Limits;
+  /** The entries are at [#head, #end). The other places are empty, and are used again. */
   #entries: (TailEntry | undefined)[] = [];
   #head = 0;
+  #end = 0;
   #flushed: FlushedEnd;
   #unflushedBytes = 0;
   /** The part of `#unflushedBytes` that belongs to Raft-only entries, which segments do not contain. */
@@ -68,25 +70,46 @@ export class MemoryTail implements TailHolder {
   }
 
   get last(): TailEntry | undefined {
-    return this.#head === this.#entries.length ? undefined : this.#entries[this.#entries.length - 1];
+    return this.#head === this.#end ? undefined : this.#entries[this.#end - 1];
   }
 
   at(index: Index): TailEntry | undefined {
     // Counted from the end, since the first entry is rarely in the processor's cache.
-    const at = this.#entries.length - 1 - (this.lastIndex - index);
+    const at = this.#end - 1 - (this.lastIndex - index);
     return at < this.#head || index > this.lastIndex ? undefined : this.#entries[at];
   }
 
   push(entry: TailEntry): void {
-    assert(this.#head === this.#entries.length || entry.index === this.lastIndex + 1, 'entries are contiguous');
-    // Most of thousands of logs have only their leader's first entry, and `push` would make room for 16 more.
-    if (this.#entries.length === 0) this.#entries = [entry];
-    else this.#entries.push(entry);
+    assert(this.#head === this.#end || entry.index === this.lastIndex + 1, 'entries are contiguous');
+    if (this.#end === this.#entries.length) this.#makeRoom();
+    this.#entries[this.#end++] = entry;
     this.#noteEnd(entry);
     this.#unflushedBytes += entry.sizeBytes;
     this.#unflushedOwnBytes += ownBytes(entry);
     this.#count(entry.memoryBytes, 0);
     this.#budget.added(entry.memoryBytes);
+  }
+
+  /** Moves the entries to the front of a list that they fill at most by half. */
+  #makeRoom(): void {
+    const from = this.#entries;
+    const count = this.#end - this.#head;
+    const isSuitable = 2 * count < from.length && !this.#isSparse;
+    const to = isSuitable ? from : new Array<TailEntry | undefined>(count === 0 ? 1 : 3 * count);
+    for (let at = 0; at < count; at++) {
+      const entry = from[this.#head + at];
+      from[this.#head + at] = undefined;
+      to[at] = entry;
+    }
+    this.#entries = to;
+    this.#head = 0;
+    this.#end = count;
+  }
+
+  /** Whether the list keeps much room from a time when the log was busier. */
+  get #isSparse(): boolean {
+    const count = this.#end - this.#head;
+    return this.#entries.length > 4 * count + (count === 0 ? 1 : this.#limits.tailFreePlacesMax);
   }
 
   /** Iterates over the entries from `index` on; changes made meanwhile are visible. */
@@ -129,8 +152,10 @@ export class MemoryTail implements TailHolder {
   /** Removes the entries from `index` on, none of which is flushed, and returns them, oldest first. */
   truncateFrom(index: Index): readonly TailEntry[] {
     const first = this.first;
-    const from = first === undefined ? this.#head : this.#head + Math.max(0, index - first.index);
-    const entries = this.#entries.splice(from) as TailEntry[];
+    const from = first === undefined ? this.#head : Math.min(this.#end, this.#head + Math.max(0, index - first.index));
+    const entries = this.#entries.slice(from, this.#end) as TailEntry[];
+    this.#entries.fill(undefined, from, this.#end);
+    this.#end = from;
     let memoryBytes = 0;
     for (const entry of entries) {
       entry.drop();
@@ -229,19 +254,13 @@ export class MemoryTail implements TailHolder {
       entry.evict();
       this.#entries[this.#head++] = undefined;
     }
-    if (this.#head === this.#entries.length) {
-      this.#entries = [];
-      this.#head = 0;
-    } else if (this.#head > this.#limits.tailFreePlacesMax && this.#head * 2 > this.#entries.length) {
-      this.#entries = this.#entries.slice(this.#head);
-      this.#head = 0;
-    }
+    if (this.#isSparse) this.#makeRoom();
     return bytes;
   }
 
   /** The first entry whose `nextOffset` is above `offset`. */
   firstPast(offset: Offset): TailEntry | undefined {
-    let high = this.#entries.length;
+    let high = this.#end;
     // Most readers want the newest entries, so the search goes back from the end in growing steps.
     let low = high;
     for (let step = 1; low > this.#head && this.#entries[low - 1]!.nextOffset > offset; step *= 2) {
@@ -253,7 +272,7 @@ export class MemoryTail implements TailHolder {
       if (this.#entries[middle]!.nextOffset > offset) high = middle;
       else low = middle + 1;
     }
-    return low < this.#entries.length ? this.#entries[low] : undefined;
+    return low < this.#end ? this.#entries[low] : undefined;
   }
 
   /** Entries in [from, end), which must be in memory, up to `bytesMax` but at least one. */
@@ -263,7 +282,7 @@ export class MemoryTail implements TailHolder {
       bytes += this.at(from + count)!.sizeBytes;
       if (count > 0 && bytes > bytesMax) break;
     }
-    const at = this.#entries.length - 1 - (this.lastIndex - from);
+    const at = this.#end - 1 - (this.lastIndex - from);
     return this.#entries.slice(at, at + count) as TailEntry[];
   }
 }

@@ -7,15 +7,16 @@ import type { Offset, TimestampMs } from '../types.ts';
 import { FrameType } from '../wal/wal-format.ts';
 import type { WalItem, WalOwner } from '../wal/wal-item.ts';
 
-/** What an entry counts besides its bytes. This object and its slots in lists take three quarters of it. */
-export const ENTRY_OVERHEAD_BYTES = 250;
+/** What an entry counts besides its bytes. This object and its slots in lists take most of it. */
+export const ENTRY_OVERHEAD_BYTES = 200;
 
-/** The parts of `#holders`. */
-const TAIL = 1;
-const READER = 2;
-/** The bits of `#flags`. */
-const CACHED = 1;
-const DROPPED = 2;
+/** The parts of `#state`, which is one field because each takes eight bytes of every batch. */
+const KIND = 0b11;
+const CACHED = 1 << 2;
+const DROPPED = 1 << 3;
+/** The holders of the bytes: a bit for the tail, and above it the number of readers. */
+const TAIL = 1 << 4;
+const READER = 1 << 5;
 
 export interface EntryOwner extends WalOwner {
   /** Number of the log in the write-ahead log. */
@@ -26,8 +27,9 @@ export interface EntryOwner extends WalOwner {
 export interface EntryBuffer {
   readonly bytes: Buffer;
   readonly shared: SharedBuffer;
-  /** All entries that were placed here, also those that have left. */
+  /** Begins with all `count` entries that were placed here, also those that have left. */
   readonly entries: TailEntry[];
+  count: number;
   /** `memoryBytes` of those that have not. */
   usedBytes: number;
   /** See EntryMemory. */
@@ -42,7 +44,6 @@ export class TailEntry implements Entry, WalItem {
   readonly owner: EntryOwner;
   readonly index: Index;
   readonly term: Term;
-  readonly kind: EntryKind;
   readonly sizeBytes: number;
   /** Offset of the first record; for Raft-only entries, the offset that the next record gets. */
   readonly baseOffset: Offset;
@@ -60,15 +61,14 @@ export class TailEntry implements Entry, WalItem {
   /** Undefined once the entry is evicted and released. */
   #buffer: EntryBuffer | undefined;
   #view: Buffer | undefined;
-  #holders = TAIL;
-  #flags = 0;
+  #state = TAIL;
 
   /** `nextRecordOffset`: the log end offset before this entry. */
   constructor(owner: EntryOwner, index: Index, term: Term, kind: EntryKind, data: Buffer, nextRecordOffset: Offset) {
     this.owner = owner;
     this.index = index;
     this.term = term;
-    this.kind = kind;
+    this.#state |= kind;
     this.sizeBytes = data.length;
     // As first values of the fields, these would make V8 allocate for each entry once one was given a double.
     this.generation = 0;
@@ -82,16 +82,19 @@ export class TailEntry implements Entry, WalItem {
     }
   }
 
+  get kind(): EntryKind {
+    return (this.#state & KIND) as EntryKind;
+  }
   /** Its write was delayed (`write.caching`), so no producer waits for it. */
   get isCached(): boolean {
-    return (this.#flags & CACHED) !== 0;
+    return (this.#state & CACHED) !== 0;
   }
   set isCached(isCached: boolean) {
-    this.#flags = isCached ? this.#flags | CACHED : this.#flags & ~CACHED;
+    this.#state = isCached ? this.#state | CACHED : this.#state & ~CACHED;
   }
   /** Truncated, or its write failed: a report that it is durable is ignored. */
   get dropped(): boolean {
-    return (this.#flags & DROPPED) !== 0;
+    return (this.#state & DROPPED) !== 0;
   }
   /** Valid until the next change of any log, unless the entry is retained. */
   get data(): Buffer {
@@ -128,6 +131,9 @@ export class TailEntry implements Entry, WalItem {
     if (this.kind !== EntryKind.Data) return crc32c(this.data) | 0;
     return batchHeader.signedCrc(bytesOf(this.#buffer), this.at);
   }
+  get producerId(): number {
+    return this.kind === EntryKind.Data ? batchHeader.producerId(bytesOf(this.#buffer), this.at) : -1;
+  }
   get extra(): number {
     return this.baseOffset;
   }
@@ -138,6 +144,10 @@ export class TailEntry implements Entry, WalItem {
   }
 
   // --- the life of its bytes ---
+
+  get #holders(): number {
+    return this.#state & -TAIL;
+  }
 
   /** For `EntryMemory`. `view`: the bytes, if the caller has a view of them anyway. */
   place(buffer: EntryBuffer, at: number, view: Buffer | undefined): void {
@@ -159,7 +169,7 @@ export class TailEntry implements Entry, WalItem {
   retain(): void {
     assert(this.#buffer !== undefined, 'only an entry in memory is retained');
     // The bytes of a dropped entry are never reused.
-    if (this.#holders > 0) this.#holders += READER;
+    if (this.#holders > 0) this.#state += READER;
   }
 
   /** Like `retain`, for a peer. The bytes may move first. */
@@ -181,13 +191,13 @@ export class TailEntry implements Entry, WalItem {
 
   /** The entry was truncated. A write or a message may still be on its way, so its bytes stay readable. */
   drop(): void {
-    this.#flags |= DROPPED;
+    this.#state |= DROPPED;
     this.#buffer!.shared.abandon();
     this.#letGo(TAIL);
   }
 
   #letGo(holder: number): void {
-    this.#holders -= holder;
+    this.#state -= holder;
     if (this.#holders > 0) return;
     const buffer = this.#buffer!;
     if (!this.dropped) {
