@@ -1,47 +1,61 @@
 import type { Clock } from '../../base/index.ts';
+import type { WalItem } from './wal-item.ts';
 
-/** Commits are delayed only if at least this many logs have written within a window. */
-const SIBLINGS_MIN = 64;
+/** Commits are delayed only if at least this many logs, or this many producers, have written within a window. */
+const LOGS_MIN = 64;
+const PRODUCERS_MIN = 32;
 const WINDOW_MS = 100;
-/** Larger commits do not count: waiting for more frames gains nothing there. */
-const SMALL_COMMIT_FRAMES_MAX = 32;
-const DELAY_MS = 2;
+/** A commit with so many frames or bytes gains nothing by waiting for more. */
+const FRAMES_ENOUGH = 32;
+const BYTES_ENOUGH = 256 << 10;
+const INTERVAL_MS = 2;
 
 /**
- * When many logs get a record now and then, a write for each record would cost more CPU than everything else. A commit
- * that finds the disk idle then waits 2 ms for others, as PostgreSQL does with commit_delay and commit_siblings. A few
- * busy logs never wait.
+ * When many logs or producers write a record now and then, a write for each record would cost more CPU than everything
+ * else. Small commits then begin 2 ms apart, much as with PostgreSQL's commit_delay and commit_siblings. A few busy
+ * writers never wait, since each may be waiting for its last record.
  */
 export class CommitPace {
   readonly #clock: Clock;
+  readonly #logs = new Set<object>();
+  readonly #producers = new Set<number>();
   #windowStartMs = 0;
-  #writers = new Set<object>();
-  #writersBefore = 0;
+  #wasCrowded = false;
+  #beganMs = 0;
 
   constructor(clock: Clock) {
     this.#clock = clock;
   }
 
-  /** Delay of the next commit if the disk is idle, in milliseconds. */
+  /** Whether a commit of this size is worth its write at any time. */
+  isEnough(frames: number, bytes: number): boolean {
+    return frames >= FRAMES_ENOUGH || bytes >= BYTES_ENOUGH;
+  }
+
+  /** How long a smaller commit waits, in whole milliseconds. */
   delayMs(): number {
-    if (Math.max(this.#writersBefore, this.#writers.size) < SIBLINGS_MIN) return 0;
-    this.#turnWindow();
-    return Math.max(this.#writersBefore, this.#writers.size) < SIBLINGS_MIN ? 0 : DELAY_MS;
+    if (!this.#wasCrowded && !this.#isCrowded) return 0;
+    return Math.max(0, Math.round(this.#beganMs + INTERVAL_MS - this.#clock.monotonicMs()));
   }
 
-  /** Records which logs wrote to a commit. */
-  note(items: readonly { readonly owner: object }[]): void {
-    if (items.length > SMALL_COMMIT_FRAMES_MAX) return;
-    this.#turnWindow();
-    for (const item of items) this.#writers.add(item.owner);
-  }
-
-  #turnWindow(): void {
-    const nowMs = this.#clock.monotonicMs();
+  /** Called when a commit begins. */
+  note(items: readonly WalItem[], nowMs: number): void {
+    this.#beganMs = nowMs;
     const ageMs = nowMs - this.#windowStartMs;
-    if (ageMs < WINDOW_MS) return;
-    this.#writersBefore = ageMs < 2 * WINDOW_MS ? this.#writers.size : 0;
-    this.#writers = new Set();
-    this.#windowStartMs = nowMs;
+    if (ageMs >= WINDOW_MS) {
+      this.#wasCrowded = ageMs < 2 * WINDOW_MS && this.#isCrowded;
+      this.#logs.clear();
+      this.#producers.clear();
+      this.#windowStartMs = nowMs;
+    }
+    if (items.length > FRAMES_ENOUGH || this.#isCrowded) return;
+    for (const { owner, producerId = -1 } of items) {
+      this.#logs.add(owner);
+      if (producerId !== -1) this.#producers.add(producerId);
+    }
+  }
+
+  get #isCrowded(): boolean {
+    return this.#logs.size >= LOGS_MIN || this.#producers.size >= PRODUCERS_MIN;
   }
 }

@@ -6,6 +6,7 @@ import type { LogMetrics } from '../metrics.ts';
 import { LogError } from '../types.ts';
 import { CommitOwners } from './commit-owners.ts';
 import { CommitPace } from './commit-pace.ts';
+import { COMMIT_BYTES_MAX, frameBytes, PendingFrames } from './pending-frames.ts';
 import {
   alignCommit,
   COMMIT_ALIGNMENT_BYTES,
@@ -19,8 +20,6 @@ import {
 import type { WalItem, WalOwner } from './wal-item.ts';
 import type { WalSlot, WalSlots } from './wal-slots.ts';
 
-/** Limits the size of a write, so that an acknowledgement waits no more than a few milliseconds for it. */
-const COMMIT_BYTES_MAX = 4 << 20;
 /**
  * Longest wait for the next requests of producers that just got a response, and the share of their bytes to wait for.
  */
@@ -97,10 +96,6 @@ export interface FrameQueue {
   drained(): Promise<void>;
 }
 
-function frameBytes({ payload }: Frame): number {
-  return FRAME_BYTES + (payload === undefined ? 0 : payload.length);
-}
-
 function commitBytes(frames: readonly Frame[]): number {
   let bytes = COMMIT_HEADER_BYTES;
   for (const frame of frames) bytes += frameBytes(frame);
@@ -118,14 +113,13 @@ export class WriteAheadLog implements FrameQueue {
   readonly #pace: CommitPace;
   readonly #head: Buffer;
   readonly #owners = new CommitOwners();
-  #pending: WalItem[] = [];
-  #pendingBytes = 0;
+  readonly #pending = new PendingFrames();
   #writingBytes = 0;
   #running = false;
   /** Set while a commit is delayed, see `CommitPace` and `shouldGather`. */
   #delay: Timer | undefined;
-  /** The delay ends early when this many bytes are pending. */
-  #awaitedBytes = Number.POSITIVE_INFINITY;
+  /** The pending bytes that end a delay for `shouldGather`; 0 if `CommitPace` decides. */
+  #awaitedBytes = 0;
   #slot: WalSlot | undefined;
   #position = 0;
   #generation: number;
@@ -154,7 +148,7 @@ export class WriteAheadLog implements FrameQueue {
   }
 
   get queuedBytes(): number {
-    return this.#pendingBytes + this.#writingBytes;
+    return this.#pending.bytes + this.#writingBytes;
   }
 
   get awaitedSequence(): number | undefined {
@@ -162,19 +156,24 @@ export class WriteAheadLog implements FrameQueue {
   }
 
   get isCommitFull(): boolean {
-    return this.#pendingBytes >= COMMIT_BYTES_MAX;
+    return this.#pending.bytes >= COMMIT_BYTES_MAX;
   }
 
   // The queue is bounded by `TailBudget`, which makes producers wait.
   push(item: WalItem): void {
     this.#pending.push(item);
-    this.#pendingBytes += frameBytes(item);
-    if (this.#pendingBytes >= this.#awaitedBytes) this.#start();
-    if (this.#running) return;
-    this.#running = true;
-    const delayMs = this.#pace.delayMs();
-    if (delayMs > 0) this.#delay = this.#options.clock.setTimer(delayMs, () => this.#start());
-    else this.#start();
+    if (!this.#running || (this.#delay !== undefined && this.#hasEnough)) this.#start();
+  }
+
+  get #hasEnough(): boolean {
+    if (this.#awaitedBytes > 0) return this.#pending.bytes >= this.#awaitedBytes;
+    return this.#pace.isEnough(this.#pending.count, this.#pending.bytes);
+  }
+
+  /** How long the next commit waits for more frames. */
+  #delayMs(): number {
+    if (this.#hasEnough || this.#idle.length > 0) return 0;
+    return this.#awaitedBytes > 0 ? GATHER_MS_MAX : this.#pace.delayMs();
   }
 
   async drained(): Promise<void> {
@@ -201,7 +200,7 @@ export class WriteAheadLog implements FrameQueue {
   #start(): void {
     this.#delay?.cancel();
     this.#delay = undefined;
-    this.#awaitedBytes = Number.POSITIVE_INFINITY;
+    this.#running = true;
     this.#options.defer(() => void this.#run());
   }
 
@@ -211,18 +210,18 @@ export class WriteAheadLog implements FrameQueue {
       const { items, written } = next;
       const error = await written;
       this.#writingBytes = 0;
-      const awaitedBytes = error === undefined ? this.#bytesToGather(items) : 0;
+      this.#awaitedBytes = error === undefined ? this.#bytesToGather(items) : 0;
       // Start the next write before notifying the owners, so that the disk is never idle while there is work.
-      next = error === undefined && awaitedBytes === 0 ? this.#beginCommit() : undefined;
+      next = error === undefined && this.#delayMs() === 0 ? this.#beginCommit() : undefined;
       if (error !== undefined) this.#notifyFailed(items, error);
       else {
         this.#notifying = this.#notify(items);
         if (this.#notifying !== undefined) await this.#notifying;
         this.#notifying = undefined;
       }
-      if (this.#pendingBytes < awaitedBytes && this.#idle.length === 0) {
-        this.#awaitedBytes = awaitedBytes;
-        this.#delay = this.#options.clock.setTimer(GATHER_MS_MAX, () => this.#start());
+      const delayMs = next === undefined ? this.#delayMs() : 0;
+      if (delayMs > 0) {
+        this.#delay = this.#options.clock.setTimer(delayMs, () => this.#start());
         return;
       }
       next ??= this.#beginCommit();
@@ -234,10 +233,10 @@ export class WriteAheadLog implements FrameQueue {
   /** Undefined if nothing is pending. */
   #beginCommit(): { readonly items: WalItem[]; readonly written: Promise<LogError | undefined> } | undefined {
     this.#options.fillCommit();
-    if (this.#pending.length === 0) return undefined;
+    if (this.#pending.count === 0) return undefined;
     const { queuedBytes } = this;
-    const items = this.#take();
-    this.#writingBytes = queuedBytes - this.#pendingBytes;
+    const items = this.#pending.takeCommit(this.#options.limits.walCommitFramesMax);
+    this.#writingBytes = queuedBytes - this.#pending.bytes;
     return { items, written: this.#write(items) };
   }
 
@@ -245,8 +244,8 @@ export class WriteAheadLog implements FrameQueue {
   #bytesToGather(items: readonly WalItem[]): number {
     if (!this.#options.shouldGather()) return 0;
     const answeredBytes = items.reduce((sum, item) => sum + frameBytes(item), 0);
-    const bytes = Math.min(COMMIT_BYTES_MAX, this.#pendingBytes + GATHER_SHARE * answeredBytes);
-    return bytes > this.#pendingBytes ? bytes : 0;
+    const bytes = Math.min(COMMIT_BYTES_MAX, this.#pending.bytes + GATHER_SHARE * answeredBytes);
+    return bytes > this.#pending.bytes ? bytes : 0;
   }
 
   /**
@@ -274,37 +273,6 @@ export class WriteAheadLog implements FrameQueue {
     }
   }
 
-  #take(): WalItem[] {
-    const pending = this.#pending;
-    const { walCommitFramesMax } = this.#options.limits;
-    if (this.#pendingBytes <= COMMIT_BYTES_MAX && pending.length <= walCommitFramesMax) {
-      this.#pending = [];
-      this.#pendingBytes = 0;
-      return pending;
-    }
-    let bytes = 0;
-    let count = 0;
-    while (count < pending.length && count < walCommitFramesMax) {
-      const next = frameBytes(pending[count]!);
-      if (count > 0 && bytes + next > COMMIT_BYTES_MAX) break;
-      bytes += next;
-      count++;
-    }
-    if (this.#mustStayTogether(count))
-      bytes += count > 1 ? -frameBytes(pending[--count]!) : frameBytes(pending[count++]!);
-    this.#pendingBytes -= bytes;
-    return pending.splice(0, count);
-  }
-
-  /**
-   * Whether the item at `count` must be in the same commit as the one before it. The commit index of a hard state can
-   * refer to the entries that follow it. Without the first of them, which truncates the log, it would seem to refer to
-   * the entries that they replace.
-   */
-  #mustStayTogether(count: number): boolean {
-    return this.#pending[count - 1]?.type === FrameType.HardState && this.#pending[count]?.type === FrameType.Entry;
-  }
-
   /** Never rejects: resolves with the error. */
   async #write(items: readonly WalItem[]): Promise<LogError | undefined> {
     const { metrics, clock, refusal, beforeCommit, overdueCheckpoint } = this.#options;
@@ -315,6 +283,7 @@ export class WriteAheadLog implements FrameQueue {
     if (refused !== undefined) return refused;
     try {
       const beganMs = clock.monotonicMs();
+      this.#pace.note(items, beganMs);
       const prepared = beforeCommit === undefined ? items : beforeCommit(items, this.#writer.scratch);
       const frames = prepared instanceof Promise ? await prepared : prepared;
       const bytes = commitBytes(frames);
@@ -333,7 +302,6 @@ export class WriteAheadLog implements FrameQueue {
       this.#position += aligned;
       slots.noteUsed(slot, this.#position);
       this.#sequence++;
-      this.#pace.note(items);
       this.#options.onCommitted?.(this.#writingBytes, clock.monotonicMs() - beganMs);
       this.#noteWritten(items, slot.generation);
       return undefined;
@@ -412,9 +380,7 @@ export class WriteAheadLog implements FrameQueue {
   /** Fails the queued frames too: without the failed ones, they would leave a gap. */
   #notifyFailed(items: readonly WalItem[], error: LogError): void {
     if (error.reason === 'disk-full') this.#options.onDiskFull(error);
-    const failed = [...items, ...this.#pending];
-    this.#pending = [];
-    this.#pendingBytes = 0;
+    const failed = [...items, ...this.#pending.takeAll()];
     for (const [owner, owned] of Map.groupBy(failed, (item) => item.owner)) owner.onItemsFailed(owned, error);
   }
 }
