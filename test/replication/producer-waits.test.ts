@@ -23,9 +23,9 @@ function opened() {
     0,
   );
   const add = (awaitedIndex: number, timeoutMs = 1_000, acks: 1 | -1 = -1): Batch => {
-    const since = Object.assign(new Moment(), { monotonicMs: 0 });
-    const batch = Object.assign(new Batch(), { awaitedIndex, since });
-    batch.options = { acks, timeoutMs, origin: 'client' };
+    const moment = Object.assign(new Moment(), { monotonicMs: 0 });
+    const batch = Object.assign(new Batch(), { awaitedIndex });
+    batch.options = { acks, timeoutMs, origin: 'client', moment };
     waits.add(acks, batch);
     return batch;
   };

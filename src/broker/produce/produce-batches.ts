@@ -1,5 +1,5 @@
 import { AclOperation, type RequestContext } from '../../api/index.ts';
-import { FairSteps } from '../../base/index.ts';
+import { FairSteps, NO_ITEMS } from '../../base/index.ts';
 import { ErrorCode, type ProduceRequest, type ProduceRequestTopicProduceData } from '../../protocol/index.ts';
 import {
   type AppendOptions,
@@ -48,8 +48,7 @@ export class ProducedBatch extends PendingAppend {
   }
 
   refuse(errorCode: number, errorMessage: string | null): void {
-    this.errorCode = errorCode;
-    this.errorMessage = errorMessage;
+    this.refusal = { errorCode, errorMessage, recordErrors: NO_ITEMS };
     this.onSettled();
   }
 }
@@ -113,8 +112,9 @@ export class ProduceBatches {
 
   onSettled(batch: ProducedBatch): void {
     if (batch.errorCode !== ErrorCode.NONE) {
-      batch.errorCode = this.#transaction?.errorForClient(batch.errorCode) ?? batch.errorCode;
-      this.#refused?.note(keyOf(batch.topic), batch.index, batch.records, this.#arrival, batch.errorCode);
+      const errorCode = this.#transaction?.errorForClient(batch.errorCode) ?? batch.errorCode;
+      batch.refusal = { ...batch.refusal, errorCode };
+      this.#refused?.note(keyOf(batch.topic), batch.index, batch.records, this.#arrival, errorCode);
     }
     this.#closeOne();
   }

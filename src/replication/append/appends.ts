@@ -117,8 +117,7 @@ export class Appends implements EntryListener, StateListener, IsrListener, WaitO
   /** See Partition.submit. */
   submit(records: Buffer, options: AppendOptions, pending: PendingAppend, memory: SharedBuffer | undefined): void {
     const now = this.#read(options.moment ?? new Moment());
-    pending.options = options;
-    pending.since = now;
+    pending.options = options.moment === now ? options : { ...options, moment: now };
     if (this.#group.isLeader) this.#group.writeAppended();
     const refusal = this.#refusal(options, now) ?? this.#refusalOfCopy(records, options);
     if (refusal === 'needless') this.#skipMarker(records, pending);
@@ -156,7 +155,7 @@ export class Appends implements EntryListener, StateListener, IsrListener, WaitO
   ): WaitEnd | undefined {
     const group = this.#group;
     const { logEndOffset } = group.log;
-    const now = pending.since!;
+    const now = pending.since;
     const full = now.isAnyDiskFull ? this.#fullNodes(options) : undefined;
     // Markers are small, and consumers wait for them.
     if (full !== undefined && !batchHeader.isControl(batch, 0)) return noRoom(full);
@@ -213,7 +212,7 @@ export class Appends implements EntryListener, StateListener, IsrListener, WaitO
 
   /** Returns what waits in place of `pending`. */
   #beforeConfirmation(pending: PendingAppend): PendingAppend {
-    const first = Object.assign(new PromisedAppend(), { options: pending.options, since: pending.since });
+    const first = Object.assign(new PromisedAppend(), { options: pending.options });
     void first.result.then((result) =>
       result.errorCode === ErrorCode.NONE ? this.#settleIfStillLeader(pending, result) : pending.settle(result),
     );
@@ -237,7 +236,7 @@ export class Appends implements EntryListener, StateListener, IsrListener, WaitO
   onReached(pending: PendingAppend): void {
     if (pending.options!.acks === -1) {
       this.#commitTimes ??= this.#group.metrics.histogram('commit');
-      this.#commitTimes.observe(this.#stepTime.ms - pending.since!.monotonicMs);
+      this.#commitTimes.observe(this.#stepTime.ms - pending.since.monotonicMs);
     }
     this.#succeed(pending);
   }

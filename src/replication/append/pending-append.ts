@@ -24,7 +24,14 @@ interface WaitOptions {
   readonly acks: Acks;
   readonly origin: 'client' | 'coordinator';
   readonly timeoutMs: number;
+  /** When the batch was submitted. Set before it waits. */
+  readonly moment?: Moment | undefined;
 }
+
+/** Why a batch was refused. */
+type Refusal = Pick<AppendResult, 'errorCode' | 'errorMessage' | 'recordErrors'>;
+
+const NOT_REFUSED: Refusal = { errorCode: 0, errorMessage: null, recordErrors: NO_ITEMS };
 
 /** One reading of clocks and disks, which the batches that are appended in the same step share. */
 export class Moment {
@@ -40,31 +47,41 @@ export class Moment {
  * so that a batch needs no promise.
  */
 export abstract class PendingAppend implements AppendResult {
-  errorCode = 0;
-  errorMessage: string | null = null;
   baseOffset: Offset = -1;
   lastOffset: Offset = -1;
   logAppendTimeMs: TimestampMs = -1;
   logStartOffset: Offset = -1;
-  recordErrors: AppendResult['recordErrors'] = NO_ITEMS;
+  /** One field for the rare case, since each takes eight bytes of every batch. */
+  refusal = NOT_REFUSED;
 
   // For the partition, while the batch waits.
   awaitedIndex: Index = 0;
   options: WaitOptions | undefined;
-  since: Moment | undefined;
   next: PendingAppend | undefined;
+
+  get since(): Moment {
+    return this.options!.moment!;
+  }
+  get errorCode(): number {
+    return this.refusal.errorCode;
+  }
+  get errorMessage(): string | null {
+    return this.refusal.errorMessage;
+  }
+  get recordErrors(): AppendResult['recordErrors'] {
+    return this.refusal.recordErrors;
+  }
 
   /** Called once, when the result is complete. Runs within a step of Raft: it must neither throw nor use a partition. */
   abstract onSettled(): void;
 
   settle(result: AppendResult): void {
-    this.errorCode = result.errorCode;
-    this.errorMessage = result.errorMessage;
+    const { errorCode, errorMessage, recordErrors } = result;
+    this.refusal = { errorCode, errorMessage, recordErrors };
     this.baseOffset = result.baseOffset;
     this.lastOffset = result.lastOffset;
     this.logAppendTimeMs = result.logAppendTimeMs;
     this.logStartOffset = result.logStartOffset;
-    this.recordErrors = result.recordErrors;
     this.onSettled();
   }
 }

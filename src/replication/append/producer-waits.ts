@@ -82,7 +82,7 @@ export class ProducerWaits {
 
   /** Fails the waits whose time is over on the monotonic clock. Their records may still be committed. */
   expire(nowMs: number): void {
-    for (const batch of this.#takeAll(({ since, options }) => since!.monotonicMs + options!.timeoutMs <= nowMs)) {
+    for (const batch of this.#takeAll(({ since, options }) => since.monotonicMs + options!.timeoutMs <= nowMs)) {
       const errorMessage = `not acknowledged within ${batch.options!.timeoutMs} ms`;
       this.#owner.onWaitFailed(batch, { errorCode: ErrorCode.REQUEST_TIMED_OUT, errorMessage });
     }
