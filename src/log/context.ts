@@ -3,7 +3,7 @@ import type { Disk } from './disk/disk.ts';
 import type { FileCache } from './disk/file-cache.ts';
 import type { ReadBuffers } from './disk/read-buffers.ts';
 import type { DiskSpace } from './disk-space.ts';
-import type { EntryLogContext } from './entries/entry-log.ts';
+import type { EntryLogContext } from './entries/types.ts';
 import type { DelayedRemovals } from './maintenance/delayed-removals.ts';
 import type { MaintainedLog } from './maintenance/maintained-log.ts';
 import type { LogMetrics } from './metrics.ts';

@@ -1,4 +1,4 @@
-import { assert, type Clock, type Limits, type LogEvent, type Logger, type SharedBuffer } from '../../base/index.ts';
+import { assert, type LogEvent, type SharedBuffer } from '../../base/index.ts';
 import type { WriteCaching } from '../../config/index.ts';
 import { batchHeader } from '../../protocol/index.ts';
 import {
@@ -10,58 +10,18 @@ import {
   type ReplicaId,
   type Term,
 } from '../../raft/index.ts';
-import type { DamageReports } from '../damage-reports.ts';
 import type { LogProgress } from '../raft-log-storage.ts';
 import type { DerivedState } from '../state/derived-state.ts';
-import type { LogFacts, LogImage } from '../state/log-image.ts';
-import type { EntryMemory } from '../tail/entry-memory.ts';
+import type { LogImage } from '../state/log-image.ts';
 import type { FlushedEnd, MemoryTail } from '../tail/memory-tail.ts';
 import { TailEntry } from '../tail/tail-entry.ts';
 import { LogError, type LogId, type Offset, type TimestampMs } from '../types.ts';
 import type { WalItem, WalOwner } from '../wal/wal-item.ts';
-import { LogQueue, type WriteCache } from '../wal/write-cache.ts';
+import { LogQueue } from '../wal/write-cache.ts';
 import { CarriedEntries, CarriedItem } from './carried-entries.ts';
 import { HardStateItem, type NoteCallbacks, NoteItem } from './log-items.ts';
 import { MissingFrames } from './missing-frames.ts';
-
-/** The parts of a node that an `EntryLog` needs. */
-export interface EntryLogContext {
-  readonly clock: Clock;
-  readonly logger: Logger;
-  readonly damage: DamageReports;
-  readonly entryMemory: EntryMemory;
-  readonly limits: Limits;
-  /** Runs a callback later, in order, never from within the call. */
-  readonly defer: (callback: () => void) => void;
-  /** Returns the error with which appends would be refused at present, if any. */
-  refusal(): LogError | undefined;
-  /** The way to the write-ahead log. */
-  readonly writeCache: WriteCache;
-}
-
-export interface EntryLogEvents {
-  /** Unflushed entries were removed from the log. They are listed oldest first. */
-  onTruncated(entries: readonly TailEntry[]): void;
-  /** More entries are both committed and durable. Called for every commit, so it must be cheap. */
-  onFlushable(): void;
-}
-
-/** Entries up to an index, and the state as of that index, that a checkpoint stores. */
-type EntryFacts = Pick<
-  LogFacts,
-  | 'replicaId'
-  | 'hardState'
-  | 'flushedIndex'
-  | 'flushedTerm'
-  | 'flushedOffset'
-  | 'isReplacing'
-  | 'terms'
-  | 'committedIndex'
-  | 'transactions'
-  | 'membership'
-  | 'remote'
-  | 'failure'
->;
+import type { EntryFacts, EntryLogContext, EntryLogEvents } from './types.ts';
 
 /**
  * The entries of a log on their way from `append` to the segments: keeps them in the memory tail, writes them and the
