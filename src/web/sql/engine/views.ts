@@ -214,7 +214,8 @@ export class Views {
       if (marks !== undefined) this.#setTables({ id, keyType, valueType, recordsEstimate: 0, marks });
       await duck.ask(definition(name, counting(rows)));
     };
-    const stored = await read.storedRows({ id, table, columns, typed }, query, createView);
+    const hasWindow = query.saved?.window !== undefined;
+    const stored = await read.storedRows({ id, table, columns, typed, hasWindow }, query, createView);
     const { ranges } = read;
     const scanned = stored !== undefined && ranges.length === 0 ? undefined : topicView(id, table, columns, typed);
     this.byId.set(id, {

@@ -18,6 +18,8 @@ export interface ViewParts {
   readonly table: TopicTable;
   readonly columns: ViewColumns;
   readonly typed: TypedValues;
+  /** The view is limited by `_timestamp`, whether or not the query names it. */
+  readonly hasWindow: boolean;
 }
 
 /**
@@ -26,13 +28,14 @@ export interface ViewParts {
  */
 export async function storedRows(
   stored: StoredTopic,
-  { id, table, columns, typed }: ViewParts,
+  { id, table, columns, typed, hasWindow }: ViewParts,
   syntax: Syntax,
   scanned: readonly ScanRange[],
 ): Promise<string> {
   const values = new StoredValues(id, typed);
   const root: Stored = { shape: stored.shape, path: [], row: ROW };
-  const isNamed = (name: string): boolean => syntax.hasStar || syntax.words.has(name.toLowerCase());
+  const isNamed = (name: string): boolean =>
+    syntax.hasStar || syntax.words.has(name.toLowerCase()) || (hasWindow && name === '_timestamp');
   const hasSynonyms = (columns.synonyms?.size ?? 0) > 0;
   const value = storedField(root, 'value');
   const fields = [...columns.fields].map(([name, type]) => {
