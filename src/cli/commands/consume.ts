@@ -3,6 +3,7 @@ import type { Writable } from 'node:stream';
 import { type Command, Option } from 'commander';
 import { EARLIEST, findOffsets, type KafkaClient, LATEST, noPartition } from '../../client/index.ts';
 import { moment, partitionList, wholeNumber } from '../arguments.ts';
+import { URL_OPTION } from '../connection/console-api.ts';
 import { registryOption } from '../connection/registry.ts';
 import { withKafka } from '../connection/with-kafka.ts';
 import { UsageError } from '../failure.ts';
@@ -12,6 +13,7 @@ import { terminal } from '../output/terminal.ts';
 import { delimiter, separator } from '../records/escapes.ts';
 import { GroupMember, type Receiver } from '../records/group-member.ts';
 import { consumedTopic, type Position, type RecordSource, readPartitions } from '../records/partition-reader.ts';
+import { QueryMatches } from '../records/query-matches.ts';
 import type { ConsumedRecord } from '../records/record.ts';
 import type { CodingOptions } from '../records/record-coding.ts';
 import { RecordCommand } from '../records/record-command.ts';
@@ -30,19 +32,22 @@ interface ConsumeOptions extends CodingOptions, OutputOptions {
   readonly max?: number;
   readonly follow?: boolean;
   readonly filter?: string;
+  readonly url?: string;
   readonly json?: boolean;
   readonly decode?: boolean;
 }
 
-/** Formats a record for output, or returns undefined to skip it. Asynchronous only when decoding. */
+/** Formats a record for output, or returns undefined to skip it. Asynchronous only when decoding or asking the server. */
 type Show = (record: ConsumedRecord) => Buffer | undefined | Promise<Buffer | undefined>;
 type Records = AsyncIterable<readonly ConsumedRecord[]>;
 
 /** `chronik consume …` */
 export function addConsumeCommand(program: Command, output: Writable = process.stdout): void {
   program
-    .command('consume <topic>')
-    .description('show records; ends at the present end of the topic unless --follow or --group')
+    .command('consume <topic> [query]')
+    .description(
+      'show records, or those that match a query as in search; ends at the present end of the topic unless --follow or --group',
+    )
     .option(
       '--from <where>',
       'earliest, latest, an offset, -N for the last N of each partition, an ISO date, milliseconds since 1970, or an age such as 15m',
@@ -81,6 +86,7 @@ export function addConsumeCommand(program: Command, output: Writable = process.s
     )
     .option('--key-format <format>', 'the same for keys')
     .addOption(registryOption())
+    .option(...URL_OPTION)
     .addHelpText(
       'after',
       String.raw`
@@ -89,15 +95,17 @@ Templates have the tokens of kcat: %t topic, %p partition, %o offset, %T timesta
 
 Examples:
   chronik consume orders --tail 10
-  chronik consume orders --decode --filter REFUNDED
+  chronik consume orders 'status:refunded total > 100' --decode
   chronik consume orders --from 2026-01-31T12:00 --to 2026-01-31T13:00 --format '%T %k: %v\n'
   chronik consume orders --format json | chronik produce copy --format json
   chronik consume orders --group copier --json --exec 'chronik produce copy --json'`,
     )
-    .action((topic: string, _: unknown, command: Command) => consume(topic, command.optsWithGlobals(), output));
+    .action((topic: string, query: string | undefined, _: unknown, command: Command) =>
+      consume(topic, query?.trim() ?? '', command.optsWithGlobals(), output),
+    );
 }
 
-async function consume(topic: string, options: ConsumeOptions, output: Writable): Promise<void> {
+async function consume(topic: string, query: string, options: ConsumeOptions, output: Writable): Promise<void> {
   const isJson = options.json === true || options.output === 'json';
   const render = recordWriter({ ...options, format: isJson ? 'json' : options.format });
   const { group, from } = options;
@@ -106,12 +114,13 @@ async function consume(topic: string, options: ConsumeOptions, output: Writable)
   }
   if (options.exec !== undefined && (group === undefined || options.exec.trim() === ''))
     throw new UsageError('--exec needs a command and --group; without a group, use a pipe');
-  const show = await showing(options, isJson ? 'json' : options.format, render);
+  const showAny = await showing(options, isJson ? 'json' : options.format, render);
   const printer = new Printer(output);
   // Other commands exit at once when their output pipe closes, but a member must leave its group first.
   if (group !== undefined) output.removeAllListeners('error').on('error', () => undefined);
-  const shown = await withKafka(options, (client) => {
+  const shown = await withKafka(options, async (client) => {
     const source = { client, bootstrap: options.bootstrap };
+    const show = query === '' ? showAny : onlyMatches(showAny, await QueryMatches.open(client, topic, query, options));
     return group === undefined
       ? print(printer, withoutGroup(source, topic, options), show, options.max)
       : printAsMember(receiverOf(options, output, printer), source, topic, group, show, options);
@@ -143,6 +152,14 @@ async function showing(
   const { RecordDecoder } = await import('../records/record-coding.ts');
   const decoder = new RecordDecoder(options, format === 'json', note);
   return async (record) => show(await decoder.decode(record));
+}
+
+function onlyMatches(show: Show, matches: QueryMatches): Show {
+  return (record) => {
+    const showIf = (isMatch: boolean) => (isMatch ? show(record) : undefined);
+    const answer = matches.has(record);
+    return answer instanceof Promise ? answer.then(showIf) : showIf(answer);
+  };
 }
 
 /** Detects Confluent's framing: a zero byte and a schema id, which in practice is far below 2^24. */

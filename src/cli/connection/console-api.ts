@@ -30,16 +30,36 @@ export class ConsoleApi {
 
   /** Numbers keep all their digits. Throws ConsoleError, or InterruptedError. */
   async ask<Answer>(path: string, request: NodeRequest = {}): Promise<Answer> {
-    const { interrupted: signal } = terminal();
-    const failed = (error: Error): never => {
-      if (signal?.aborted === true) throw new InterruptedError('interrupted');
-      throw new ConsoleError(
-        error instanceof CommandError ? error.message : `${this.url} has ended the answer too early`,
-      );
-    };
-    const response = await askNode(`${this.url}/_api/${path}`, this.#security, { ...request, signal }).catch(failed);
-    if (response.ok)
-      return (await import('../../decoding/index.ts')).parseJson(await response.text().catch(failed)) as Answer;
+    const text = await (await this.#open(path, request)).text().catch(this.#failed);
+    return (await import('../../decoding/index.ts')).parseJson(text) as Answer;
+  }
+
+  /** An answer with one JSON value in each line, as they arrive. Throws like `ask`. */
+  async *lines<Line>(path: string): AsyncGenerator<Line, void> {
+    const { body } = await this.#open(path, {});
+    let rest = '';
+    try {
+      for await (const text of body!.pipeThrough(new TextDecoderStream())) {
+        const lines = (rest + text).split('\n');
+        rest = lines.pop()!;
+        for (const line of lines) yield JSON.parse(line);
+      }
+    } catch (error) {
+      this.#failed(error as Error);
+    }
+  }
+
+  readonly #failed = (error: Error): never => {
+    if (terminal().interrupted?.aborted === true) throw new InterruptedError('interrupted');
+    throw new ConsoleError(
+      error instanceof CommandError ? error.message : `${this.url} has ended the answer too early`,
+    );
+  };
+
+  async #open(path: string, request: NodeRequest): Promise<Response> {
+    const asked = { ...request, signal: terminal().interrupted };
+    const response = await askNode(`${this.url}/_api/${path}`, this.#security, asked).catch(this.#failed);
+    if (response.ok) return response;
     const unavailable = await whyUnavailable(this.url, response);
     const { error = unavailable, hint } = (await response.json().catch(() => ({}))) as Record<
       string,
