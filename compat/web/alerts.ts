@@ -161,8 +161,8 @@ async function kills(): Promise<string[]> {
 async function revoke(): Promise<void> {
   const acl = ['--principal', 'User:ada', '--operation', 'Write', '--topic', 'copy'];
   await cli.run(['acl', 'remove', ...acl]);
-  const { error } = await cli.until('copier', ({ state }) => state === 'error');
-  assert.equal(error, 'its owner ada needs Write on the topic copy');
+  // A run that is in progress fails with other words.
+  await cli.until('copier', ({ error }) => error === 'its owner ada needs Write on the topic copy');
   await cli.run(['acl', 'add', ...acl]);
 }
 

@@ -1,6 +1,6 @@
 // The states of an alert, without I/O.
 import { type Definition, durationMs, isAlert } from './definition.ts';
-import type { Change, Group, ListedQuery, Measurement, Progress, SavedQuery } from './types.ts';
+import type { Change, Group, ListedQuery, Measurement, Notice, Progress, SavedQuery } from './types.ts';
 
 /** An alert on silence or on a low value forgets a group that has had no value for so long, such as a retired service. */
 const FORGET_MS = 7 * 86_400_000;
@@ -63,6 +63,43 @@ function isMet({ above, below }: Definition, value: number | null): boolean {
 export function lasting({ groups = [], error }: Progress): Change[] {
   const firing = groups.flatMap((group): Change[] => (group.isNotified ? [{ ...group, state: 'firing' }] : []));
   return error?.isNotified ? [...firing, { ...error, state: 'error', labels: {}, value: null }] : firing;
+}
+
+/**
+ * Ends what the receivers know and no run would end: `next` replaces the definition, or without it, the query is deleted.
+ * Returns the progress and all notices that then wait; undefined if these stay as they are.
+ */
+export function retire(
+  { definition: former, progress, notices }: SavedQuery,
+  next: Definition | undefined,
+  atMs: number,
+): Pick<SavedQuery, 'progress' | 'notices'> | undefined {
+  const known = progress.receivers ?? [];
+  const receivers = known.filter((receiver) => next?.notify?.includes(receiver));
+  const keepsGroups = next !== undefined && isAlert(next);
+  const hasNoneToEnd = keepsGroups || !progress.groups?.some(({ isNotified }) => isNotified);
+  if (receivers.length === known.length && (known.length === 0 || hasNoneToEnd)) return undefined;
+  const serial = progress.serial + 1;
+  const reason = keepsGroups ? 'this receiver was removed from it' : 'its definition has changed';
+  const message = next === undefined ? 'it was deleted' : reason;
+  const isDropped = (notice: Notice): boolean => notice.former === undefined && !receivers.includes(notice.receiver);
+  const last = known.flatMap((receiver): Notice[] => {
+    // A receiver that is removed may be broken for good, so of what waits for it, only the ends are kept.
+    const waiting = notices
+      .flatMap((notice) => (notice.receiver === receiver && isDropped(notice) ? notice.changes : []))
+      .filter(({ state }) => state === 'resolved' || state === 'recovered');
+    const ended = lasting(progress)
+      .filter(({ state }) => !receivers.includes(receiver) || (state === 'firing' && !keepsGroups))
+      .map(({ state, labels, sinceMs }): Change => {
+        return { state: state === 'error' ? 'recovered' : 'resolved', labels, value: null, sinceMs, message };
+      });
+    const bySubject = new Map([...waiting, ...ended].map((each) => [JSON.stringify([each.state, each.labels]), each]));
+    return bySubject.size === 0 ? [] : [{ receiver, serial, atMs, changes: [...bySubject.values()], former }];
+  });
+  return {
+    progress: { ...progress, serial, receivers, ...(!keepsGroups && { groups: [] }) },
+    notices: [...notices.filter((notice) => !isDropped(notice)), ...last],
+  };
 }
 
 export function stateOf({ definition, progress, savedMs }: SavedQuery): ListedQuery['state'] {

@@ -1,4 +1,4 @@
-export { lasting, nextGroups, stateOf } from './alert.ts';
+export { lasting, nextGroups, retire, stateOf } from './alert.ts';
 export {
   ALERTS_TOPIC,
   ANONYMOUS,
@@ -25,4 +25,5 @@ export type {
   ResumePosition,
   RunReport,
   SavedQuery,
+  WindowStart,
 } from './types.ts';

@@ -13,8 +13,22 @@ export interface Owner {
   readonly isRevoked?: boolean;
 }
 
-/** By topic: the next offset of each partition. */
-export type Positions = Readonly<Record<string, { readonly topicId: string; readonly offsets: readonly number[] }>>;
+interface Position {
+  readonly topicId: string;
+  /** The next offset of each partition. */
+  readonly offsets: readonly number[];
+  /** The topic got records lately, so that deleting it may lose some. */
+  readonly isActive?: boolean;
+}
+
+/** By topic. */
+export type Positions = Readonly<Record<string, Position>>;
+
+/** All records before `positions` are older than `fromMs`, where the next window begins. */
+export interface WindowStart {
+  readonly fromMs: number;
+  readonly positions: Positions;
+}
 
 export type Labels = Readonly<Record<string, string>>;
 
@@ -52,6 +66,10 @@ export interface Progress {
   readonly savedMs?: number;
   readonly lastMs?: number;
   readonly positions?: Positions;
+  /** That of an alert is only in the runner's memory. */
+  readonly windowStart?: WindowStart;
+  /** By topic: a window that begins before this time may lack deleted records. */
+  readonly wholeFromMs?: Readonly<Record<string, number>>;
   /** A hash of what `groups` were measured with. */
   readonly subject?: number;
   readonly groups?: readonly Group[];
@@ -68,6 +86,8 @@ export interface Notice {
   readonly serial: number;
   readonly atMs: number;
   readonly changes: readonly Change[];
+  /** The definition that the changes are about, if it was deleted or replaced. */
+  readonly former?: Definition;
 }
 
 export interface SavedQuery {

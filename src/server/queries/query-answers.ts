@@ -57,10 +57,8 @@ export function queryAnswers(sources: Sources, sessions: SessionAnswers): QueryS
       await access.updateExternal(name, { isRevoked: true });
       return sessions.endSessionsOf(name);
     },
-    async savedQueries({ user, name, catchesUp }) {
-      if (catchesUp) await sources.controller.catchUp();
-      return visible(user, name).map((query) => ({ ...query, mayChange: access.mayChange(user, query) }));
-    },
+    savedQueries: ({ user, name }) =>
+      visible(user, name).map((query) => ({ ...query, mayChange: access.mayChange(user, query) })),
     savedViews: ({ user }) =>
       visible(user, null).flatMap(({ name, definition: { sql } }) => (sql === undefined ? [] : [[name, sql] as const])),
     ...changeAnswers(sources, access),
@@ -70,8 +68,7 @@ export function queryAnswers(sources: Sources, sessions: SessionAnswers): QueryS
       return reports ? { nodeId: nodeId!, reports } : null;
     },
     schedules(changed) {
-      const all = runner.work(changed);
-      const entries = all?.map(({ name, savedMs, notices }) => ({ name, savedMs, hasNotices: notices.length > 0 }));
+      const entries = runner.work(changed);
       return entries === undefined ? null : { entries, consoleUrl: sources.consoleUrl() };
     },
     async beginRun(name) {
@@ -89,6 +86,11 @@ export function queryAnswers(sources: Sources, sessions: SessionAnswers): QueryS
       if (definition.into !== undefined && commit.output !== undefined)
         access.checkRights({ owner, definition, reads: null });
       return (await commits()).commit(commit);
+    },
+    async notifications(name) {
+      // A node that is cut off must not repeat what its successor has resolved.
+      await sources.controller.catchUp();
+      return store.get(name) ?? { name, definition: {}, progress: { serial: 0 }, notices: store.noticesOf(name) };
     },
     async noticeDelivered({ name, ...notice }) {
       await store.values.put(name, [[noticeKey(notice), null]]);

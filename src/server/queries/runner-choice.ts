@@ -1,6 +1,7 @@
 import type { Clock, Logger, MetricFamily, Timer } from '../../base/index.ts';
 import { type Metadata, PrivateResource } from '../../metadata/index.ts';
 import { isAlert, type RunReport, type SavedQuery } from '../../saved-queries/index.ts';
+import type { ScheduleEntry } from '../../web/api/index.ts';
 import type { QueryStore } from './query-store.ts';
 
 const CHECK_MS = 1_000;
@@ -57,10 +58,10 @@ export class RunnerChoice {
   }
 
   /** The schedules for this node's web process; undefined if another node runs them. */
-  work(changed: Reports): SavedQuery[] | undefined {
+  work(changed: Reports): ScheduleEntry[] | undefined {
     if (this.runnerId !== this.#sources.nodeId) return undefined;
     this.#askedMs = this.#sources.clock.monotonicMs();
-    const all = this.#scheduled();
+    const all = this.#entries();
     const known = new Map([...this.#reports, ...Object.entries(changed)]);
     this.#reports = new Map(all.map(({ name }) => [name, known.get(name) ?? {}]));
     return all;
@@ -72,7 +73,7 @@ export class RunnerChoice {
     let timer: Timer | undefined;
     let isClosed = false;
     const check = async (): Promise<void> => {
-      const hasWork = this.#scheduled().length > 0;
+      const hasWork = this.#entries().length > 0;
       if (hasWork) await this.#check(candidacy).catch((err) => logger.debug({ err }, 'cannot take over the schedules'));
       else this.#askedMs = undefined;
       timer = hasWork && !isClosed ? clock.setTimer(CHECK_MS, check) : undefined;
@@ -126,7 +127,16 @@ export class RunnerChoice {
   }
 
   #scheduled(): SavedQuery[] {
-    return this.store.all().filter(({ definition, notices }) => definition.every !== undefined || notices.length > 0);
+    return this.store.all().filter(({ definition }) => definition.every !== undefined);
+  }
+
+  /** Also has the deleted queries whose last notices wait. */
+  #entries(): ScheduleEntry[] {
+    return this.store.values.names().flatMap((name) => {
+      const { definition, savedMs = 0, notices = this.store.noticesOf(name) } = this.store.get(name) ?? {};
+      const hasNotices = notices.length > 0;
+      return definition?.every !== undefined || hasNotices ? { name, savedMs, hasNotices } : [];
+    });
   }
 
   async #check({ wake, isRunning }: Candidacy): Promise<void> {

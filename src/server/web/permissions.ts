@@ -70,6 +70,7 @@ const PERMISSIONS: Permissions = {
   beginRun: () => 'none',
   ownerSession: () => 'none',
   commitRun: () => 'none',
+  notifications: () => 'none',
   noticeDelivered: () => 'none',
   openSession: () => 'none',
   scramCredential: () => 'none',

@@ -46,6 +46,8 @@ export function setupAnswers(sources: {
           topic: name,
           topicId: id,
           retentionMs: settings.cleanupDelete ? settings.retentionMs : -1,
+          hasOtherLimit: settings.isLinked || (settings.cleanupDelete && settings.retentionBytes >= 0),
+          isCompacted: settings.cleanupCompact,
           beforeMsMax: settings.timestampBeforeMsMax,
           afterMsMax: settings.timestampAfterMsMax,
         };

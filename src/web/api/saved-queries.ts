@@ -16,9 +16,9 @@ export interface ScheduleEntry {
 
 /** The node stores saved queries, checks who may use them, and commits their runs. Rejections have an HTTP status. */
 export interface SavedQueryQuestions {
-  /** Returns the queries that the user may see: one, or with a null name, all. `catchesUp` with the controller first. */
+  /** Returns the queries that the user may see: one, or with a null name, all. */
   readonly savedQueries: {
-    readonly parameter: Omit<OfQuery, 'name'> & { readonly name: string | null; readonly catchesUp?: boolean };
+    readonly parameter: Omit<OfQuery, 'name'> & { readonly name: string | null };
     readonly answer: readonly (SavedQuery & { readonly mayChange: boolean })[];
   };
   /** The SQL of the views that the user may see, by their names. */
@@ -55,6 +55,11 @@ export interface SavedQueryQuestions {
   readonly ownerSession: { readonly parameter: string; readonly answer: BrowserSession | null };
   /** False if the run has no effect, because the query or its progress has changed meanwhile. */
   readonly commitRun: { readonly parameter: Commit; readonly answer: boolean };
+  /** What is to be delivered for a query, which may be deleted. */
+  readonly notifications: {
+    readonly parameter: string;
+    readonly answer: Pick<SavedQuery, 'name' | 'definition' | 'progress' | 'notices'>;
+  };
   readonly noticeDelivered: {
     readonly parameter: { readonly name: string; readonly receiver: string; readonly serial: number };
     readonly answer: null;

@@ -4,6 +4,9 @@ export interface TopicTimes {
   readonly topicId: string;
   /** -1: records are not deleted by age. */
   readonly retentionMs: number;
+  /** Records are also deleted when a partition reaches a size, or when the source of a link deletes them. */
+  readonly hasOtherLimit: boolean;
+  readonly isCompacted: boolean;
   readonly beforeMsMax: number;
   readonly afterMsMax: number;
 }

@@ -1,5 +1,5 @@
 import { counted } from '../../base/index.ts';
-import { existingTopics, type KafkaClient } from '../../client/index.ts';
+import { EARLIEST, existingTopics, findOffsets, type KafkaClient } from '../../client/index.ts';
 import type { Positions } from '../../saved-queries/index.ts';
 import { type RangePoint, resolveRange, type ScanRange } from '../scan/index.ts';
 
@@ -33,7 +33,7 @@ export async function newRecords(
       losses.push(`${topic} was deleted and created again, so its last records may not have been read`);
     const all = await resolveRange(kafka, topic, { description, from: known === undefined ? start : 'earliest' });
     for (const { partition, from, to } of all) {
-      const next = offsets[partition] ?? from;
+      const next = offsets[partition] ?? (known?.topicId === description.topicId ? 0 : from);
       if (next < from)
         losses.push(`${counted(from - next, 'offset')} of ${topic}-${partition} were deleted before they were read`);
       // A new leader may briefly report an earlier end, which must not move the position back.
@@ -45,10 +45,32 @@ export async function newRecords(
   return { topics: described.map(({ name, topicId }) => ({ topic: name!, topicId })), ranges, loss };
 }
 
+/** Says which of these records were deleted since they were found, and so perhaps before they were read. */
+export async function deletedSince(kafka: KafkaClient, { ranges }: NewRecords): Promise<string | undefined> {
+  const filled = ranges.filter(({ from, to }) => from < to);
+  for (const [topic, own] of Map.groupBy(filled, ({ topic }) => topic)) {
+    const partitions = own.map(({ partition }) => partition);
+    const starts = await findOffsets(kafka, topic, partitions, EARLIEST, true);
+    const cut = own.find(({ partition, from }) => starts.get(partition)!.offset > from);
+    if (cut !== undefined) return `records of ${topic}-${cut.partition} were deleted while they were read`;
+  }
+  return undefined;
+}
+
+/** The topics of `positions` that are no longer among `topics`, and may have had unread records. */
+export function activeButGone(positions: Positions, topics: readonly string[]): string[] {
+  return Object.entries(positions).flatMap(([topic, { isActive }]) =>
+    isActive && !topics.includes(topic) ? topic : [],
+  );
+}
+
 export function positionsAfter({ topics, ranges }: NewRecords): Positions {
   const byTopic = Map.groupBy(ranges, ({ topic }) => topic);
   return Object.fromEntries(
-    topics.map(({ topic, topicId }) => [topic, { topicId, offsets: byTopic.get(topic)!.map(({ to }) => to) }]),
+    topics.map(({ topic, topicId }) => {
+      const own = byTopic.get(topic)!;
+      return [topic, { topicId, offsets: own.map(({ to }) => to), isActive: own.some(({ from, to }) => from < to) }];
+    }),
   );
 }
 

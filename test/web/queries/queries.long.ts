@@ -217,6 +217,96 @@ describe('a schedule', () => {
   });
 });
 
+describe('deleted records', () => {
+  const COUNT = (topic: string) => ['--sql', `select count(*) as n from ${topic}`];
+  const rowsIn = (topic: string, startMs: number) =>
+    cli.sql(`select epoch_ms(_timestamp) - ${startMs} as ms, n from ${topic} order by 1`);
+  const deleteBefore = (topic: string, offset: number) =>
+    cli.run(['topic', 'delete-records', topic, '--before-offset', `${offset}`, '--yes']);
+
+  it('leave their windows without a row when a schedule catches up, and the whole ones follow', async () => {
+    await cli.run(['topic', 'create', 'thin']);
+    const options = [...COUNT('thin'), '--every', '1s', '--window', '1s', '--into', 'thick', '--notify', 'hook'];
+    await cli.save('behind', ...options, '--delay', '0s');
+    await untilCount('thick', 1);
+    await cli.save('behind', ...options, '--delay', '1h');
+    const startMs = (await cli.describe('behind')).position!.lastMs + 1_000;
+    // Each second has two records in each partition.
+    await sendAt(
+      'thin',
+      Array.from({ length: 12 }, (_, at) => [startMs + 250 * at, {}]),
+    );
+    await eventually(() => Date.now() > startMs + 3_000, 'the end of the records');
+    await deleteBefore('thin', 3);
+    await cli.save('behind', ...options, '--delay', '0s');
+    const [error, recovered] = await untilChanges('behind', 2);
+    assert.match(error.summary, /the windows that begin between .* have no result, because records of thin/);
+    assert.equal(recovered.state, 'recovered');
+    assert.match((await cli.describe('behind')).warnings[0]!, /records of thin/);
+    await cli.run(['query', 'delete', 'behind']);
+    const rows = (await rowsIn('thick', startMs)).filter(({ ms }) => ms > 0 && ms <= 3_000);
+    assert.deepEqual(rows, [{ ms: 3_000, n: 4 }]);
+  });
+
+  it('do not matter to later windows, also if a partition is empty', async () => {
+    await sendAt('expired', [[Date.now() - 60_000, {}]]);
+    await cli.run(['topic', 'delete-records', 'expired', '--all', '--yes']);
+    await cli.save('later', ...COUNT('expired'), '--every', '1s', '--window', '1s', '--into', 'zeros');
+    await untilCount('zeros', 2);
+    assert.deepEqual((await cli.describe('later')).warnings, []);
+    await cli.run(['query', 'delete', 'later']);
+  });
+
+  it('are missed by a first window that is longer than the retention', async () => {
+    await cli.run(['topic', 'create', 'short', '--config', 'retention.ms=60000']);
+    await cli.send('short', [{}]);
+    await cli.run(['topic', 'delete-records', 'short', '--all', '--yes']);
+    await cli.save('long', ...COUNT('short'), '--every', '1s', '--window', '1h', '--into', 'none');
+    assert.match((await cli.until('long', ({ state }) => state === 'error')).error!, /records of short/);
+    assert.equal(await countIn('none'), 0);
+    await cli.run(['query', 'delete', 'long']);
+  });
+
+  for (const [topic, deletion] of [
+    ['cut', ['delete-records', 'cut', '--all', '--yes']],
+    ['gone', ['delete', 'gone']],
+  ] as const)
+    it(`do not resolve an alert after topic ${deletion[0]}, until its window is whole`, async () => {
+      await cli.run(['topic', 'create', `${topic}-other`]);
+      await cli.send(topic, [{}]);
+      const options = ['--above', '0', '--every', '1s', '--delay', '0s', '--window', '4s', '--notify', 'hook'];
+      await cli.save(topic, '--topics', `${topic}*`, ...options);
+      await untilChanges(topic, 1);
+      const deletedMs = Date.now();
+      await cli.run(['topic', ...deletion]);
+      assert.deepEqual(
+        (await untilChanges(topic, 4)).map(({ state }) => state),
+        ['firing', 'error', 'recovered', 'resolved'],
+      );
+      assert.ok(Date.now() >= deletedMs + 4_000);
+      await cli.run(['query', 'delete', topic]);
+    });
+
+  it('leave a run of SQL over new records without a row, and the next one reads the rest', async () => {
+    await cli.run(['topic', 'create', 'tally']);
+    const options = [...COUNT('tally'), '--new-records', '--every', '300d', '--into', 'tallies'];
+    await cli.save('counter', ...options);
+    await untilCount('tallies', 1);
+    await sendAt(
+      'tally',
+      numbered(0, 6).map((value) => [Date.now(), value]),
+    );
+    await deleteBefore('tally', 1);
+    await cli.save('counter', ...options);
+    await cli.until('counter', ({ state }) => state === 'error');
+    assert.equal(await countIn('tallies'), 1);
+    await cli.save('counter', ...options);
+    await untilCount('tallies', 2);
+    assert.deepEqual(await cli.sql('select n from tallies order by n'), [{ n: 0 }, { n: 4 }]);
+    await cli.run(['query', 'delete', 'counter']);
+  });
+});
+
 describe('an alert', () => {
   const FAST = ['--every', '1s', '--delay', '0s'];
 
@@ -246,6 +336,60 @@ describe('an alert', () => {
     assert.equal(blocks.find((block: object) => JSON.stringify(block).includes('<!channel>')).text.type, 'plain_text');
     assert.deepEqual(receiver.bodies('/api/v2/alerts')[0][0].labels, { alertname: 'errors', ...firing.labels });
     await cli.run(['query', 'delete', 'errors']);
+  });
+
+  it('ends for every receiver when it is deleted, also across a restart and before a new one of its name', async () => {
+    await cli.run(['topic', 'create', 'calm']);
+    const options = ['--topics', 'calm', '--silent', '--every', '1s', '--notify', 'hook,chat,am'];
+    const chat = () => receiver.bodies('/chat').flatMap(({ text }) => (text.startsWith('ending') ? text : []));
+    const hasEnded = () =>
+      receiver
+        .bodies('/api/v2/alerts')
+        .some(([{ labels, endsAt }]) => labels.alertname === 'ending' && Date.parse(endsAt) <= Date.now());
+    await cli.save('ending', ...options);
+    await cli.until('ending', ({ state, undelivered }) => state === 'firing' && undelivered.length === 0);
+    receiver.status = 500;
+    await cli.run(['query', 'delete', 'ending']);
+    await chronik.stop();
+    await start('second');
+    await cli.save('ending', ...options);
+    await cli.until('ending', ({ state }) => state === 'firing');
+    receiver.status = 200;
+    await cli.until('ending', ({ undelivered }) => undelivered.length === 0);
+    await cli.run(['query', 'delete', 'ending']);
+    const story = ['ending is firing: silent for 1s', 'ending is resolved: it was deleted'];
+    await eventually(() => chat().length === 4 && hasEnded(), 'the end');
+    assert.deepEqual(chat(), [...story, ...story]);
+    assert.deepEqual(
+      (await untilChanges('ending', 4)).map(({ summary }) => summary),
+      chat(),
+    );
+  });
+
+  it('ends for a receiver that is removed, and when it becomes a plain query', async () => {
+    const options = ['--topics', 'calm', '--silent', '--every', '1s', '--notify', 'hook'];
+    await cli.save('changing', ...options);
+    await untilChanges('changing', 1);
+    await cli.save('changing', ...options.slice(0, -2));
+    assert.match((await untilChanges('changing', 2))[1].summary, /resolved: this receiver was removed/);
+    await cli.save('changing', ...options);
+    await untilChanges('changing', 3);
+    await cli.save('changing', '--topics', 'calm');
+    assert.match((await untilChanges('changing', 4))[3].summary, /resolved: its definition has changed/);
+    await cli.run(['query', 'delete', 'changing']);
+  });
+
+  it('has the records of its window in SQL when these come from the index', async () => {
+    await cli.run(['topic', 'create', 'stored', '--config', 'searchable=true']);
+    await sendAt(
+      'stored',
+      [0, 0, -7_200_000, 0, 600_000].map((ms, id) => [Date.now() + ms, { id }]),
+    );
+    await cli.save('sum', '--sql', 'select sum(id) as n from stored', '--above', '9', '--window', '1h');
+    const searched = async () => (await fetch(`${chronik.consoleUrl}/stored/_search?stream=true&q=id:1`)).text();
+    await eventually(async () => (await searched()).includes('"indexed_records":5'), 'the index');
+    assert.deepEqual((await post('_api/queries/sum/run', {})).rows, [{ n: 4 }]);
+    await cli.run(['query', 'delete', 'sum']);
   });
 
   it('is not resolved by a failing query, and repeats a failed delivery in order', async () => {
@@ -420,6 +564,34 @@ describe('a seed file', () => {
     await start('third', { 'seed.file': file });
     await untilChanges('idle', 2);
     assert.equal(await changes(), 0);
+  });
+});
+
+describe('chronik consume with a query', () => {
+  const consume = async (...args: string[]) =>
+    (await cli.lines('consume', 'mixed-ids', ...args)).map(({ id }) => id).sort((a, b) => a - b);
+  before(() =>
+    sendAt(
+      'mixed-ids',
+      numbered(0, 5_000).map(({ id }) => [Date.now(), { id, kind: id % 3 === 0 ? 'Card refused' : 'paid' }]),
+    ),
+  );
+
+  it('prints the matches of all partitions, also more than one search returns', async () => {
+    assert.deepEqual(
+      await consume('kind:paid'),
+      numbered(0, 5_000).flatMap(({ id }) => (id % 3 === 0 ? [] : id)),
+    );
+    assert.deepEqual(await consume('refused id < 13', '--from', '1', '--to', '5'), [3, 6, 9]);
+    assert.deepEqual(await consume('id == 4999', '--group', 'matching', '--max', '1'), [4_999]);
+    assert.deepEqual(await consume('id > 5000'), []);
+  });
+
+  it('follows new records, and refuses a query with a mistake', async () => {
+    const following = consume('id > 4998', '--follow', '--max', '2');
+    await cli.send('mixed-ids', [{ id: 1 }, { id: 6_000 }]);
+    assert.deepEqual(await following, [4_999, 6_000]);
+    assert.match(await cli.refusal('consume', 'mixed-ids', 'kind:(paid', '--from', 'latest'), /the query/);
   });
 });
 

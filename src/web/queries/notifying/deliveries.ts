@@ -1,7 +1,7 @@
 import { backoffMs, httpRequest, responseText } from '../../../base/index.ts';
 import { type LiveConfig, parseReceivers, type Receiver } from '../../../config/index.ts';
-import { type Change, lasting, type Notice, type RunReport, type SavedQuery } from '../../../saved-queries/index.ts';
-import type { ScheduleEntry, WebHost } from '../../api/index.ts';
+import { lasting, type Notice, type RunReport } from '../../../saved-queries/index.ts';
+import type { SavedQueryQuestions, ScheduleEntry, WebHost } from '../../api/index.ts';
 import { bodyFor } from './messages.ts';
 
 const TIMEOUT_MS = 10_000;
@@ -10,6 +10,10 @@ const [PAUSE_MS, PAUSE_MS_MAX] = [1_000, 60_000];
 const REPEAT_MS = 60_000;
 /** These statuses are about one notice, which must not hold up the later ones for ever. */
 const REFUSALS: readonly unknown[] = [400, 413, 422];
+/** The last notice of a deleted query, or for a removed receiver, is given up after this time. */
+const LAST_NOTICE_MS = 3_600_000;
+
+type Query = SavedQueryQuestions['notifications']['answer'];
 
 interface Context {
   readonly host: WebHost;
@@ -34,7 +38,6 @@ export class Deliveries {
   readonly #name: string;
   readonly #context: Context;
   readonly #lines = new Map<string, Line>();
-  #query: SavedQuery | undefined;
   #readMs = 0;
   #isReading = false;
 
@@ -54,27 +57,10 @@ export class Deliveries {
       });
   }
 
-  /** Tells Alertmanager that the alerts of a deleted query are over. If that fails, they expire. */
-  async withdraw(): Promise<void> {
-    const query = this.#query;
-    if (query === undefined) return;
-    const ended = (change: Change): Change => ({
-      ...change,
-      state: change.state === 'error' ? 'recovered' : 'resolved',
-    });
-    const changes = lasting(query.progress).map(ended);
-    for (const name of changes.length === 0 ? [] : (query.definition.notify ?? []))
-      if (this.#receiver(name)?.kind === 'alertmanager')
-        await this.#send(query, name, { changes, atMs: Date.now() }).catch(() => {});
-  }
-
   async #sendAll(): Promise<void> {
     // A line that is busy now may delete a notice that the answer still has.
     const busy = new Set([...this.#lines].flatMap(([name, { isBusy }]) => (isBusy ? name : [])));
-    // A node that is cut off must not repeat what its successor has resolved.
-    const [query] = await this.#context.host.ownNode.ask('savedQueries', { name: this.#name, catchesUp: true });
-    if (query === undefined) return;
-    this.#query = query;
+    const query = await this.#context.host.ownNode.ask('notifications', this.#name);
     const names = new Set([...(query.definition.notify ?? []), ...query.notices.map(({ receiver }) => receiver)]);
     for (const name of this.#lines.keys()) if (!names.has(name)) this.#lines.delete(name);
     for (const name of names) {
@@ -83,17 +69,18 @@ export class Deliveries {
     }
   }
 
-  async #serve(query: SavedQuery, receiver: string, line: Line): Promise<void> {
+  async #serve(query: Query, receiver: string, line: Line): Promise<void> {
     const { host, report } = this.#context;
     line.isBusy = true;
     try {
       const notices = query.notices.filter((notice) => notice.receiver === receiver);
       for (const notice of notices) {
         const skip = (error: Error): void => {
-          if (!REFUSALS.includes(error.cause) || notice === notices.at(-1)) throw error;
+          const isGivenUp = notice.former !== undefined && Date.now() - notice.atMs > LAST_NOTICE_MS;
+          if (!isGivenUp && (!REFUSALS.includes(error.cause) || notice === notices.at(-1))) throw error;
           host.logger.warn({ query: this.#name }, `a notification for ${receiver} is dropped: ${error.message}`);
         };
-        if (query.definition.notify?.includes(receiver)) await this.#send(query, receiver, notice).catch(skip);
+        await this.#send(query, receiver, notice).catch(skip);
         await host.ownNode.ask('noticeDelivered', { name: this.#name, receiver, serial: notice.serial });
       }
       const [changes, isDue] = [
@@ -120,14 +107,15 @@ export class Deliveries {
   }
 
   /** Users see the errors, so these have neither the address nor the answer. */
-  async #send(query: SavedQuery, name: string, notice: Pick<Notice, 'changes' | 'atMs'>): Promise<void> {
+  async #send(query: Query, name: string, notice: Pick<Notice, 'changes' | 'atMs' | 'former'>): Promise<void> {
     const { host, consoleUrl } = this.#context;
     const receiver = this.#receiver(name);
     if (receiver === undefined) throw new Error(`alert.receivers of node ${host.facts.nodeId} lacks it`);
     const url = new URL(receiver.url);
     if (receiver.kind === 'alertmanager')
       url.pathname = url.pathname.replace(/(\/api\/v2\/alerts)?\/*$/, '/api/v2/alerts');
-    const body = JSON.stringify(bodyFor(receiver.kind, { query, ...notice, consoleUrl }));
+    const about = { name: query.name, definition: notice.former ?? query.definition };
+    const body = JSON.stringify(bodyFor(receiver.kind, { query: about, ...notice, consoleUrl }));
     const [headers, signal] = [{ 'content-type': 'application/json' }, AbortSignal.timeout(TIMEOUT_MS)];
     const response = await httpRequest(url, { method: 'POST', headers, body, signal }).catch(({ code }) => {
       throw new Error(

@@ -9,7 +9,7 @@ const [SLACK_CHANGES_MAX, SLACK_TEXT_LENGTH, SLACK_LINK_LENGTH] = [5, 1_200, 800
 const SLACK_SIGNS = { firing: '🔴', pending: '🟡', resolved: '🟢', error: '⚠️', recovered: '🟢' };
 
 interface Message {
-  readonly query: SavedQuery;
+  readonly query: Pick<SavedQuery, 'name' | 'definition'>;
   readonly changes: readonly Change[];
   readonly atMs: number;
   readonly consoleUrl: string;
@@ -88,9 +88,9 @@ function labelName(field: string): string {
   return field.replaceAll(/\W/g, '_').replace(/^(?=\d|alertname$|__|$)/, 'field_');
 }
 
-function summaryOf({ name, definition }: SavedQuery, { state, labels, value, message }: Change): string {
+function summaryOf({ name, definition }: Message['query'], { state, labels, value, message }: Change): string {
   if (state === 'error') return `${name} fails: ${message}`;
-  if (state === 'recovered') return `${name} runs again`;
+  if (state === 'recovered') return message === undefined ? `${name} runs again` : `${name} has ended: ${message}`;
   const group = Object.entries(labels).map(([field, label]) => ` ${field}=${label}`);
   const figure = value ?? (definition.sql === undefined ? 0 : 'no value');
   const reason =

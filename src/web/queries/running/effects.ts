@@ -16,7 +16,7 @@ import {
 } from '../../../saved-queries/index.ts';
 import type { WebServices } from '../../api/index.ts';
 import { CLUSTER_TABLES } from '../../sql/index.ts';
-import { firstPart, newRecords, offsetCount, positionsAfter } from '../new-records.ts';
+import { activeButGone, deletedSince, firstPart, newRecords, offsetCount, positionsAfter } from '../new-records.ts';
 import {
   conditionsOf,
   GROUPS_MAX,
@@ -34,6 +34,8 @@ import {
 } from '../results.ts';
 import { fieldOf, find, textOf } from '../searches.ts';
 import { openOutput, outputOf, type Row } from './output.ts';
+import { nextTick } from './ticks.ts';
+import { checkWindow } from './window-losses.ts';
 
 /** The groups of an alert are in the metadata. */
 const GROUPS_LENGTH_MAX = 128 * 1024;
@@ -74,25 +76,36 @@ export async function effectOf(
   const all = definition.newRecords ? await unreadRecords(query, whole) : undefined;
   const records = all && firstPart(all, share);
   const run = { ...whole, scope: { window, records } };
-  const loss = all?.loss;
-  // A value without the lost records could resolve an alert, so its next run reads those that are left.
-  const isSkipped = loss !== undefined && isAlert(definition);
+  const read = await (isAlert(definition) ? alertOutcome(query, run, atMs) : scheduleOutcome(run));
+  checkTopics(query, read.topics);
+  const { known, loss: lossSince } = await checkRecords(query, run, read.topics, atMs);
+  const loss = all?.loss ?? lossSince;
+  // A figure without the lost records would be wrong, and could resolve an alert. With new records, the next run reads
+  // those that are left. Only the matches of a search are right by themselves.
+  const copiesMatches = records !== undefined && definition.sql === undefined && !isAlert(definition);
+  const isSkipped = loss !== undefined && !copiesMatches;
   const outcome: Outcome = isSkipped
-    ? { topics: query.reads ?? [], rows: [], notified: [], progress: {}, report: {} }
-    : await (isAlert(definition) ? alertOutcome(query, run, atMs) : scheduleOutcome(run));
-  checkTopics(query, outcome.topics);
-  const { error: _, ...kept } = before;
+    ? {
+        topics: [...new Set([...read.topics, ...(query.reads ?? [])])],
+        rows: [],
+        notified: [],
+        progress: {},
+        report: {},
+      }
+    : read;
+  const { error: _, windowStart: _start, wholeFromMs: _whole, ...kept } = before;
   const health = healthOf(query, loss, atMs);
   const rows = [...changeRows(query, health.changes, atMs), ...outcome.rows];
   const progress: Progress = {
     ...kept,
     ...outcome.progress,
     ...health.progress,
+    ...known,
     serial: before.serial + 1,
     savedMs,
     lastMs: atMs,
     ...(records !== undefined && { positions: positionsAfter(isSkipped ? firstPart(records, 0) : records) }),
-    ...(loss !== undefined && { loss: { message: loss, atMs } }),
+    ...(loss !== undefined && { loss: { message: loss, atMs: Date.now() } }),
   };
   const partitions = rows.length > 0 ? await openOutput(services.kafka, definition) : 1;
   const commit = {
@@ -102,7 +115,26 @@ export async function effectOf(
     ...withNotices(query, progress, [...health.notified, ...outcome.notified], atMs),
     ...outputOf(definition, rows, { partitions, serial: progress.serial, timestamp: atMs }),
   };
-  return { commit, report: outcome.report, hasMore: all !== undefined && offsetCount(records!) < offsetCount(all) };
+  const hasMore = all !== undefined && !isSkipped && offsetCount(records!) < offsetCount(all);
+  return { commit, report: outcome.report, hasMore };
+}
+
+/** Finds what was deleted of the records that a run has read. `known` is for the progress. */
+async function checkRecords(query: SavedQuery, run: Run, topics: readonly string[], atMs: number) {
+  const [{ definition, savedMs, progress }, { services, scope }] = [query, run];
+  const isContinued = progress.savedMs === savedMs;
+  if (scope.window !== undefined) {
+    const nextMs = nextTick(query, { lastMs: atMs, savedMs }, atMs) - durationMs(definition.window);
+    const names = (definition.sql === undefined ? await topicsIn(run) : topics).filter(
+      (topic) => topic !== CLUSTER_TABLES,
+    );
+    return checkWindow(services, names, progress, { fromMs: scope.window.fromMs, nextMs, isContinued });
+  }
+  if (scope.records === undefined) return { known: {}, loss: undefined };
+  const names = scope.records.topics.map(({ topic }) => topic);
+  const [gone] = isContinued ? activeButGone(progress.positions ?? {}, names) : [];
+  const loss = gone && `${gone} was deleted, so its last records may not have been read`;
+  return { known: {}, loss: loss ?? (await deletedSince(services.kafka, scope.records)) };
 }
 
 /** A failed run changes no group and no position. `partitions` is that of the alert's topic, if it can be written. */

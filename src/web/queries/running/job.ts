@@ -35,6 +35,8 @@ export class Job {
   #isRunning = false;
   /** The latest run. One that has changed nothing but the time is not committed. */
   #latest: Progress | undefined;
+  /** That of an alert changes with each run, which alone is not worth a commit. */
+  #windowStart: Progress['windowStart'];
   #failingSinceMs: number | undefined;
   /** The part of the new records that the next run reads. */
   #share = 1;
@@ -73,17 +75,20 @@ export class Job {
   async #step(): Promise<number> {
     const query = await this.#context.host.ownNode.ask('beginRun', this.#name);
     if (query?.definition.every === undefined) return Number.POSITIVE_INFINITY;
+    if (query.progress.lastMs === undefined) this.#windowStart = undefined;
     const { definition, progress, owner } = query;
     const latest = this.#latest?.serial === progress.serial ? this.#latest : progress;
     const atMs = this.#share < 1 ? Date.now() - durationMs(definition.delay) : nextTick(query, latest, Date.now());
     const dueMs = atMs + durationMs(definition.delay);
     if (dueMs > Date.now()) return dueMs;
+    const start = this.#windowStart && { windowStart: this.#windowStart };
+    const known = { ...query, progress: { ...start, ...progress } };
     let startMs = Date.now();
     try {
       const run = (): Promise<Effect> => {
         startMs = Date.now();
         return this.#asOwner(query, (services, signal) =>
-          effectOf(query, services, { atMs, share: this.#share, signal }),
+          effectOf(known, services, { atMs, share: this.#share, signal }),
         );
       };
       const effect = await (this.#context.turnsFor(query)?.run(owner.name, run) ?? run());
@@ -95,8 +100,12 @@ export class Job {
   }
 
   async #succeed(query: SavedQuery, { commit, report, hasMore }: Effect, startMs: number): Promise<number> {
+    const { windowStart, ...progress } = commit.progress;
     // The node's metadata is behind, or the query has changed.
-    if (!(await this.#commit(query, commit))) return Date.now() + RETRY_MS;
+    if (!(await this.#commit(query, isAlert(query.definition) ? { ...commit, progress } : commit)))
+      return Date.now() + RETRY_MS;
+    this.#windowStart = windowStart;
+    if (progress.error !== undefined) this.#logError(query, progress.error.message);
     this.#failingSinceMs = undefined;
     this.#share = hasMore ? Math.min(1 - Number.EPSILON, 2 * this.#share) : 1;
     this.#context.report({ ...report, ranMs: Date.now(), tookMs: Date.now() - startMs });
@@ -116,8 +125,7 @@ export class Job {
     const mayPass = status >= 500 || status === 429;
     if (mayPass && Date.now() - this.#failingSinceMs < PATIENCE_MS) return Date.now() + RETRY_MS;
     const message = error.message.slice(0, MESSAGE_LENGTH_MAX).toWellFormed();
-    if (progress.error === undefined)
-      this.#context.host.logger.warn({ query: this.#name }, `the saved query ${this.#name} fails: ${message}`);
+    this.#logError(query, message);
     const failure = (partitions?: number): Commit => failureOf(query, message, Date.now(), partitions);
     const record = async (): Promise<boolean> => {
       const open = (services: WebServices) => openOutput(services.kafka, definition);
@@ -127,6 +135,11 @@ export class Job {
     const hasRecord = isAlert(definition) && progress.error === undefined && (await record().catch(() => false));
     if (!hasRecord) await this.#commit(query, failure());
     return Date.now() + Math.min(durationMs(definition.every), ERROR_RETRY_MS);
+  }
+
+  #logError({ name, progress }: SavedQuery, message: string): void {
+    if (progress.error === undefined)
+      this.#context.host.logger.warn({ query: name }, `the saved query ${name} fails: ${message}`);
   }
 
   async #commit(query: SavedQuery, commit: Commit): Promise<boolean> {

@@ -40,11 +40,10 @@ export class Runner {
     const work = await this.#host.ownNode.ask('schedules', changed).catch(() => undefined);
     if (this.#isClosed) return;
     const names = new Set(work?.entries.map(({ name }) => name));
-    for (const [name, { job, deliveries }] of work === undefined ? [] : this.#running) {
+    for (const [name, { job }] of work === undefined ? [] : this.#running) {
       if (names.has(name)) continue;
       this.#running.delete(name);
       job.close();
-      if (work !== null) void deliveries.withdraw();
     }
     for (const entry of work?.entries ?? []) {
       const { job, deliveries } = this.#running.getOrInsertComputed(entry.name, (name) =>

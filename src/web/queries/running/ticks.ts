@@ -10,11 +10,11 @@ const ALERT_CATCH_UP_MS = 120_000;
 
 /**
  * The time that the next run is for, which is the end of its window. The run is due `delay` later. Schedules tick at
- * the multiples of their interval since 1970, and make up for every window that they have missed.
+ * the multiples of their interval since 1970, and make up for every window that they have missed and that is whole.
  */
 export function nextTick(
   query: SavedQuery,
-  progress: Pick<SavedQuery['progress'], 'lastMs' | 'savedMs'>,
+  progress: Pick<SavedQuery['progress'], 'lastMs' | 'savedMs' | 'wholeFromMs'>,
   nowMs: number,
 ) {
   const { name, owner, definition, savedMs } = query;
@@ -25,7 +25,11 @@ export function nextTick(
   const tickAt = (ms: number): number => Math.floor((ms - phaseMs) / everyMs) * everyMs + phaseMs;
   const { lastMs } = progress;
   const hasWindow = definition.window !== undefined;
-  if (hasWindow && !isAlert(definition)) return lastMs === undefined ? tickAt(readyMs) : tickAt(lastMs) + everyMs;
+  if (hasWindow && !isAlert(definition)) {
+    if (lastMs === undefined) return tickAt(readyMs);
+    const lost = Object.values((progress.savedMs === savedMs && progress.wholeFromMs) || {});
+    return tickAt(lost.reduce((last, ms) => Math.max(last, ms + durationMs(definition.window) - 1), lastMs)) + everyMs;
+  }
   if (lastMs === undefined || progress.savedMs !== savedMs) return readyMs;
   return Math.max(tickAt(lastMs) + everyMs, tickAt(readyMs - (hasWindow ? ALERT_CATCH_UP_MS : 0)));
 }
