@@ -25,9 +25,17 @@ test('a wrong name gets the nearest one, also after an alias, within a struct, a
   for (const [query, meant] of [
     ['select c.nmae from customers c', 'name'],
     ['select city from orders', 'customer.city'],
+    ['select o.customer_city from orders o', 'customer.city'],
     ['from customers_current', 'customers__current'],
   ] as const)
     assert.equal((await run(query)).hint, `did you mean ${meant}?`, query);
+});
+
+test('a field that no record has is NULL, with the nearest one in the warning', async () => {
+  assert.match(
+    (await run('select o.customer.cityy from orders o')).warnings[0],
+    /NULL; did you mean customer\.city\?$/,
+  );
 });
 
 test('show tables has the current records of compacted topics', async () => {

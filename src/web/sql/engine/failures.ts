@@ -183,6 +183,7 @@ function columnHint(
   // In a join, another table may have a column of this very name.
   const near =
     nested.find((path) => path.toLowerCase().endsWith(`.${name.toLowerCase()}`)) ??
+    nested.find((path) => path.replaceAll('.', '_').toLowerCase() === name.toLowerCase()) ??
     nearest(
       name,
       columns.filter((each) => each !== name),

@@ -12,6 +12,7 @@ import {
   partsOf,
   TEXT,
 } from '../types/field-type.ts';
+import { nearest } from './failures.ts';
 import { lookedUpKeys } from './query-forms.ts';
 import { RenamedFields } from './renamed-fields.ts';
 import type { Syntax } from './syntax.ts';
@@ -160,7 +161,11 @@ export class ColumnChoice implements ViewColumns {
       );
     for (const field of absent) {
       fields.set(field, this.#used([...path, field], NULL, true));
-      this.warnings.add(`no record of ${this.#topic} that was read has ${pathText([...path, field])}, so it is NULL`);
+      const near = nearest(field, [...known.keys()]);
+      const hint = near === undefined ? '' : `; did you mean ${pathText([...path, near])}?`;
+      this.warnings.add(
+        `no record of ${this.#topic} that was read has ${pathText([...path, field])}, so it is NULL${hint}`,
+      );
     }
     // A struct without fields would become JSON.
     if (isPart && fields.size === 0) return this.#used(path, type, true);
