@@ -204,6 +204,7 @@ const CLIENTS: Readonly<Record<string, (target: Target) => Promise<string>>> = {
 async function fill(): Promise<void> {
   writeFileSync(lines, QUERIES.join('\n'));
   writeFileSync(json, JSON.stringify(QUERIES));
+  await chronik.server.createTopics([{ name: 'orders', configs: { 'cleanup.policy': 'compact' } }]);
   await chronik.send('orders', orders);
   await chronik.send('secret', [{ id: 1 }]);
   await changePasswords(chronik.kafka, USER, PASSWORD);

@@ -54,6 +54,8 @@ export class EngineProcess {
       ...storeAnswers(services, () => this.#querySignal),
       source: (topic) => scanSource(services, topic),
       views: () => services.host.ownNode.ask('savedViews', { user: services.user }),
+      compacted: async (topics) =>
+        (await services.host.ownNode.ask('topicTimes', topics)).flatMap((each) => (each.isCompacted ? each.topic : [])),
       timeFields: (topic) => topicTimeFields(services.host, topic),
     };
     this.#channel = new Channel((message) => this.#send(message), methods);

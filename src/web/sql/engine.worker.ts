@@ -73,6 +73,7 @@ async function open({ address, limits, folder: own, linkFolder }: EngineStart): 
     findSource,
     findMarks: (question) => channel.call('marks', question),
     views: () => channel.call('views', null),
+    compacted: (topics) => channel.call('compacted', topics),
     catalog: new Catalog(kafka, findSource, decoder, schemas, (topic) => channel.call('timeFields', topic)),
   };
 }

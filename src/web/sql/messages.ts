@@ -136,6 +136,7 @@ export interface EngineQuestions extends SchemaMethods, StoreQuestions {
   /** Looks up the current location of a topic's records. */
   readonly source: (topic: string) => Promise<ScanSource>;
   readonly timeFields: (topic: string) => Promise<TimeFields>;
+  readonly compacted: (topics: readonly string[]) => Promise<readonly string[]>;
   readonly views: (_: null) => Promise<readonly (readonly [name: string, sql: string])[]>;
 }
 

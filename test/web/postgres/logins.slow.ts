@@ -13,6 +13,7 @@ describe('with TLS and ACLs', () => {
   let port: TestPort;
   before(async () => {
     port = await TestPort.start('SASL_SSL');
+    await port.server.createTopics([{ name: 'orders', configs: { 'cleanup.policy': 'compact' } }]);
     for (const topic of ['orders', 'secret']) await port.send(topic, [{ id: 1 }]);
   });
   after(() => port[Symbol.asyncDispose]());

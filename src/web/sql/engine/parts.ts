@@ -29,6 +29,8 @@ export interface EngineParts {
   readonly findMarks: StoreQuestions['marks'];
   /** The saved queries in SQL that the user may see. */
   views(): ReturnType<EngineQuestions['views']>;
+  /** Those of the topics that are compacted, also for a user who may not see their settings. */
+  compacted(topics: readonly string[]): ReturnType<EngineQuestions['compacted']>;
   /** Undefined on a node without a data folder. */
   readonly store: Store | undefined;
   send(message: FromEngine): void;

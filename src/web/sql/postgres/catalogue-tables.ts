@@ -52,7 +52,9 @@ export class CatalogueTables {
     const ids = new Map(all.flatMap((each) => (each.isInternal || !mayRead(each) ? [] : [[each.name!, each.topicId]])));
     const topics = [...ids.keys()].filter(fits).sort();
     const warnings = [...ids.keys()].flatMap((name) => (fits(name) ? [] : tooLong(name)));
-    const views = topics.map((topic) => topic + CURRENT).filter((name) => fits(name) && !ids.has(name));
+    // The name works for every topic, but only a compacted one is likely to need it.
+    const compacted = await this.#parts.compacted(topics);
+    const views = compacted.map((topic) => topic + CURRENT).filter((name) => fits(name) && !ids.has(name));
     const texts = new Map((await this.#parts.views()).filter(([name]) => !ids.has(name) && !views.includes(name)));
     // A view's columns are kept under its text, as a topic's are under its id.
     for (const [name, sql] of texts) ids.set(name, sql);
