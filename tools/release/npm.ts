@@ -18,7 +18,7 @@ export function writeNpmPackage(folder: string, tarball: string, work: string): 
   };
   // They need tools/, which the package lacks.
   delete manifest.scripts.prepack;
-  delete manifest.scripts.prepare;
+  delete manifest.scripts.postprepare;
   writeFileSync(path, `${JSON.stringify(manifest, null, 2)}\n`);
   run(join(work, 'package'), 'npm', 'pack', '--silent', '--ignore-scripts', '--pack-destination', folder);
 }
