@@ -30,6 +30,7 @@ import { messages } from './console/checks/messages.ts';
 import { offsets } from './console/checks/offsets.ts';
 import { otherSites } from './console/checks/other-sites.ts';
 import { pages } from './console/checks/pages.ts';
+import { places } from './console/checks/places.ts';
 import { queries } from './console/checks/queries.ts';
 import { roles } from './console/checks/roles.ts';
 import { savedQueries } from './console/checks/saved-queries.ts';
@@ -79,6 +80,7 @@ const checks: Readonly<Record<string, Check>> = {
   harm,
   imports,
   steps,
+  places,
   'sql-files': sqlFiles,
   current,
   findable,

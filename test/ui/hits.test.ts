@@ -24,7 +24,7 @@ test('a click on a frequent value finds as many records as were counted, or the 
     JSON.parse(await post({ query: { chronik_query: { query } } })).hits.total.value;
   const texts: string[] = [];
   for (const name of Object.keys(columns))
-    for (const { text, count } of valuesIn(await post(valuesRequest({}, `value.${name}`)))) {
+    for (const { text, count } of valuesIn(await post(valuesRequest({}, `value.${name}`, 6)))) {
       texts.push(text);
       assert.equal(await total(withValue('', name, text, '==')), count, text);
       assert.equal(await total(withValue('offset:0 OR offset:[1 TO 2]', name, text, '!=')), 3 - count, text);

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { MARK, withMarks } from '../../ui/src/pages/search/marked-text.ts';
 import { withoutNoise } from '../../ui/src/pages/sql/numbers.ts';
+import { csvOf, jsonLinesOf } from '../../ui/src/pages/sql/result-files.ts';
 import { categories, timeCharts } from '../../ui/src/pages/sql/series.ts';
 
 /** Columns as `name TYPE`, and rows, each separated by commas. */
@@ -84,4 +85,10 @@ it('marks the matches of a search in a text, without repeating it', () => {
   const found = `${MARK.before}404${MARK.after} $&`;
   assert.equal(withMarks('GET /a 404 $& 5ms', [found]), `GET /a ${found} 5ms`);
   assert.equal(withMarks(`${'x '.repeat(200)}404 $&`, [found]), found);
+});
+
+it('a file has the numbers that the table shows', () => {
+  const columns = [{ name: 'sum', type: 'DOUBLE' }];
+  const shown = { options: { time_zone: 'UTC' }, columns, rows: [{ cells: ['1306545.3000000082'] }] };
+  assert.deepEqual([csvOf(shown), jsonLinesOf(shown)], ['\ufeffsum\r\n1306545.3\r\n', '{"sum":1306545.3}\n']);
 });

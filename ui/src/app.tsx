@@ -9,6 +9,7 @@ import { Refusal } from './components/refusal.tsx';
 import { Timestamp } from './components/timestamp.tsx';
 import { Toasts } from './components/toast.tsx';
 import { Icon } from './icons.tsx';
+import { useViewStart } from './kept.ts';
 import { lazy } from './lazy.tsx';
 import { outdatedMs } from './load.ts';
 import { href, place } from './navigation.ts';
@@ -36,7 +37,7 @@ export function App() {
   const current = useComputed(currentPage).value;
   const View = views.get(current);
   const [isJumping, setJumping] = useState(false);
-  useNewViews();
+  useViewStart();
   const isKnown = useAccess();
   useEffect(() => {
     const onKeyDown = (event: KeyboardEvent): void => {
@@ -121,18 +122,6 @@ function Guarded({ children }: { children: ComponentChildren }) {
   const [error, retry] = useErrorBoundary((failure) => reportError(failure));
   useEffect(() => retry(), [place.value]);
   return error === undefined ? children : <ErrorNotice error={error} onRetry={retry} />;
-}
-
-/** Shows each new view from its beginning, also to screen readers, as a browser does with a new page. */
-function useNewViews(): void {
-  const view = place.value.path.join('/');
-  const shown = useRef(view);
-  useEffect(() => {
-    if (shown.current === view) return;
-    shown.current = view;
-    scrollTo(0, 0);
-    document.getElementById('main')!.focus({ preventScroll: true });
-  }, [view]);
 }
 
 /** The navigation, beside the page or, on narrow screens, behind the menu button. */

@@ -91,6 +91,8 @@ async function editedRecord(stage: Stage): Promise<void> {
     await dialog.getByText('may have been stored').waitFor();
     assert.equal(await send.count(), 0);
     await dialog.getByRole('button', { name: 'Show the records' }).click();
+    await page.getByRole('button', { name: 'Open it again' }).click();
+    assert.equal(await dialog.getByLabel('Value', { exact: true }).inputValue(), '{"a":');
     assert.deepEqual(await recordsIn(stage, 'edited'), [
       ['42', '{"a":1}'],
       ['42', '{"a":'],

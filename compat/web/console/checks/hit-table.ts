@@ -29,10 +29,13 @@ export const hitTable: Check = {
       assert.deepEqual([...new Set(await table.locator('td[data-name="currency"]').allTextContents())], [second![0]]);
       assert.deepEqual(await view.accessibility(), []);
 
+      await page.getByRole('button', { name: 'Reset the columns' }).click();
+      await table.getByRole('columnheader', { name: 'order', exact: true }).waitFor();
+      await page.getByLabel('Column card.brand').check();
       await view.show('/topics');
       await view.show('/search?topics=payments');
       await table.waitFor();
-      assert.deepEqual(await headings(), chosen, 'the browser remembers the columns');
+      assert.ok(!(await headings()).includes('card.brand'), 'a link shows the same to everybody');
     });
   },
 };

@@ -13,9 +13,9 @@ export const imports: Check = {
   },
 };
 
-function choose(page: Page, content: string | readonly object[], name = 'records.ndjson'): Promise<void> {
-  const text = typeof content === 'string' ? content : content.map((record) => JSON.stringify(record)).join('\n');
-  const file = { name, mimeType: 'application/x-ndjson', buffer: Buffer.from(text) };
+function choose(page: Page, content: string | Buffer | readonly object[], name = 'records.ndjson'): Promise<void> {
+  const text = Array.isArray(content) ? content.map((record) => JSON.stringify(record)).join('\n') : content;
+  const file = { name, mimeType: 'application/x-ndjson', buffer: Buffer.from(text as string) };
   return page.getByLabel('File with JSON or CSV').setInputFiles(file);
 }
 
@@ -44,6 +44,10 @@ async function roundTrip(stage: Stage): Promise<void> {
     const good = { key: 'k', value: 'v' };
     await choose(page, [good, { value: 'v' }]);
     await dialog.getByText('line 2: the record has no key').waitFor();
+    await choose(page, [{ total: 5 }]);
+    await dialog.getByText('choose JSON values as “Content”').waitFor();
+    await choose(page, Buffer.from('{"key":"Köln"}', 'latin1'));
+    await dialog.getByText('choose its “Encoding”').waitFor();
     await choose(page, [good, good, { ...good, value: 'v'.repeat(2_000_000) }]);
     await dialog.getByText(/line 3: .*max\.message\.bytes/).waitFor();
     assert.ok(await dialog.getByRole('button', { name: 'Send records' }).isDisabled());

@@ -35,7 +35,8 @@ export function SubjectView({ subject }: { subject: string }) {
       </Page>
     );
   const { query } = place.value;
-  const shown = data.versions.find(({ version }) => version === Number(query.get('version'))) ?? data.versions[0]!;
+  const newest = data.versions.find(({ isDeleted }) => !isDeleted) ?? data.versions[0]!;
+  const shown = data.versions.find(({ version }) => version === Number(query.get('version'))) ?? newest;
   const other = data.versions.find(({ version }) => version === Number(query.get('compare')));
   const basis = [shown, ...data.versions].find(({ isDeleted }) => !isDeleted) ?? shown;
   const close = (): void => setDialog(undefined);

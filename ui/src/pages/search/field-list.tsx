@@ -1,8 +1,9 @@
 import { useEffect, useState } from 'preact/hooks';
 import { Button, ErrorNotice, SearchBox } from '../../components/index.ts';
 import { formatCount } from '../../format.ts';
-import { place, pushQuery, setQuery } from '../../navigation.ts';
+import { place, setQuery } from '../../navigation.ts';
 import { pending, send } from '../../request.ts';
+import { typedText } from '../../typed-text.ts';
 import type { Columns } from '../topic/messages/use-columns.ts';
 import { type FrequentValue, valuesIn, valuesRequest, withValue } from './frequent-values.ts';
 import { searchPath } from './use-search.ts';
@@ -10,11 +11,14 @@ import { searchPath } from './use-search.ts';
 /** A longer list can be filtered by name. */
 const SHORT_LIST = 15;
 const SHOWN_MAX = 200;
+/** The values of a field at first, and on request. */
+const [FEW_VALUES, MANY_VALUES] = [6, 100];
 
 interface Scope {
   readonly topics: string;
   /** The options of the search that decide which records match. */
   readonly matching: object;
+  readonly onQuery: (text: string) => void;
 }
 
 interface FieldListProps extends Scope {
@@ -33,6 +37,11 @@ export function FieldList({ fields, columns, ...scope }: FieldListProps) {
   return (
     <details class="field-list" open={isShown}>
       <summary>Fields and columns</summary>
+      {place.value.query.has('columns') && (
+        <Button kind="quiet" onClick={() => setQuery({ columns: null })}>
+          Reset the columns
+        </Button>
+      )}
       {all.length > SHORT_LIST && <SearchBox label="Filter fields" value={typed} onInput={setTyped} />}
       <ul aria-label="Fields">
         {names.slice(0, SHOWN_MAX).map((name) => (
@@ -67,6 +76,7 @@ interface Counted {
   readonly values: readonly FrequentValue[];
   readonly total: number;
   readonly isPartial: boolean;
+  readonly hasMore: boolean;
 }
 
 async function count(topics: string, body: string, signal: AbortSignal): Promise<Counted> {
@@ -74,16 +84,27 @@ async function count(topics: string, body: string, signal: AbortSignal): Promise
   try {
     const content = { type: 'application/json', data: body };
     const text = await (await send(searchPath(topics), { method: 'POST', content, signal })).text();
-    const { total } = (JSON.parse(text) as { hits: { total: { value: number; relation: string } } }).hits;
-    return { values: valuesIn(text), total: total.value, isPartial: total.relation !== 'eq' };
+    const { hits, aggregations } = JSON.parse(text) as {
+      hits: { total: { value: number; relation: string } };
+      aggregations?: { values: { sum_other_doc_count: number } };
+    };
+    const hasMore = (aggregations?.values.sum_other_doc_count ?? 0) > 0;
+    return { values: valuesIn(text), total: hits.total.value, isPartial: hits.total.relation !== 'eq', hasMore };
   } finally {
     pending.value--;
   }
 }
 
-function Values({ name, fullName, topics, matching }: Scope & { readonly name: string; readonly fullName: string }) {
+function Values({
+  name,
+  fullName,
+  topics,
+  matching,
+  onQuery,
+}: Scope & { readonly name: string; readonly fullName: string }) {
   const [counted, setCounted] = useState<Counted | Error>();
-  const body = JSON.stringify(valuesRequest(matching, fullName));
+  const [size, setSize] = useState(FEW_VALUES);
+  const body = JSON.stringify(valuesRequest(matching, fullName, size));
   useEffect(() => {
     const controller = new AbortController();
     setCounted(undefined);
@@ -96,7 +117,7 @@ function Values({ name, fullName, topics, matching }: Scope & { readonly name: s
   if (counted === undefined) return <p class="muted">Counting…</p>;
   if (counted instanceof Error) return <ErrorNotice error={counted} />;
   const narrow = (text: string, operator: '==' | '!=') => () =>
-    pushQuery({ q: withValue(place.value.query.get('q') ?? '', name, text, operator) });
+    onQuery(withValue(typedText('q', place.value.query.get('q') ?? '')[0], name, text, operator));
   return (
     <>
       <ul class="frequent-values" aria-label={`Most frequent values of ${name}`}>
@@ -117,6 +138,14 @@ function Values({ name, fullName, topics, matching }: Scope & { readonly name: s
           </li>
         ))}
       </ul>
+      {counted.hasMore &&
+        (size === FEW_VALUES ? (
+          <Button kind="quiet" onClick={() => setSize(MANY_VALUES)}>
+            More values
+          </Button>
+        ) : (
+          <p class="muted">Rarer values are left out.</p>
+        ))}
       {counted.values.length === 0 && <p class="muted">No match has a value here.</p>}
       {counted.isPartial && <p class="muted">Counted in only a part of the records.</p>}
     </>

@@ -57,7 +57,7 @@ export function Following({ topics, query, onAround }: FollowingProps) {
   }, [topics, query, timeZone]);
   // The columns stay as the first matches have them.
   const usual = useMemo(() => usualColumns(hits ?? []), [topics, query, (hits?.length ?? 0) > 0]);
-  const { names } = useColumns(`search:${topics}`, usual);
+  const { names } = useColumns({ usual });
   return (
     <>
       {error !== undefined && <ErrorNotice error={error} />}

@@ -1,19 +1,17 @@
 import { narrowed, queryCondition } from '../topic/messages/conditions.ts';
 import { leavesIn } from '../topic/messages/fields.ts';
 
-const VALUES = 6;
-
 export interface FrequentValue {
   readonly text: string;
   readonly count: number;
 }
 
-export function valuesRequest(matching: object, fullName: string): object {
+export function valuesRequest(matching: object, fullName: string, size: number): object {
   return {
     ...matching,
     size: 0,
     track_total_hits: true,
-    aggs: { values: { terms: { field: `${fullName}.keyword`, size: VALUES } } },
+    aggs: { values: { terms: { field: `${fullName}.keyword`, size } } },
   };
 }
 

@@ -14,6 +14,7 @@ export interface HitField {
 
 export interface HitContent {
   readonly timestamp: number;
+  readonly hasValue: boolean;
   /** The fields of key, value and headers, under the names that queries use. */
   readonly fields: ReadonlyMap<string, HitField>;
 }
@@ -24,17 +25,17 @@ export function contentOf(hit: Hit): HitContent {
   const before = known.get(hit);
   if (before !== undefined) return before;
   const fields = new Map<string, HitField>();
-  let timestamp = -1;
+  let [timestamp, hasValue] = [-1, true];
   for (const [path, leaf] of leavesIn(hit._source)) {
     const names = path.filter((part) => typeof part === 'string');
     const fullName = names.join('.');
     const name = names[0] === 'value' ? fieldName(names.slice(1)) : fullName;
     if (fullName === 'timestamp') timestamp = Number(leaf.text);
-    else if (fullName === 'key' && leaf.kind === 'word' && leaf.text === 'null') continue;
+    else if (path.length === 1 && leaf.kind === 'word' && leaf.text === 'null') hasValue &&= fullName !== 'value';
     else if (fields.get(name)?.leaves.push(leaf) === undefined) fields.set(name, { fullName, leaves: [leaf] });
   }
-  known.set(hit, { timestamp, fields });
-  return { timestamp, fields };
+  known.set(hit, { timestamp, hasValue, fields });
+  return { timestamp, hasValue, fields };
 }
 
 /** The full names of the fields that these hits have, by their names in queries. */

@@ -1,8 +1,8 @@
-import { Button, Timestamp } from '../../components/index.ts';
+import { Badge, Button, Timestamp } from '../../components/index.ts';
 import { href } from '../../navigation.ts';
 import { contentOf, fragmentsOf, type HitField, hasLongTexts, markedText } from './hit-fields.ts';
 import { MARK } from './marked-text.ts';
-import { type Hit, placeOf } from './use-search.ts';
+import { type Hit, placeOf, recordOf } from './use-search.ts';
 
 /** Fields of one hit in the last column. */
 const OTHERS_MAX = 12;
@@ -18,10 +18,13 @@ interface HitTableProps {
 }
 
 export function HitTable({ hits, columns, showsAll, current, onAround }: HitTableProps) {
+  // Columns that were chosen for other records must not leave a row blank.
+  const isWhole = (hit: Hit): boolean =>
+    showsAll || !columns.some((name) => name !== 'key' && contentOf(hit).fields.has(name));
   const othersOf = (hit: Hit): (readonly [name: string, field: HitField])[] => {
     const others = [...contentOf(hit).fields].filter(([name]) => !columns.includes(name));
     const isFound = ([, field]: (typeof others)[number]): boolean => fragmentsOf(hit, field).length > 0;
-    return [...others.filter(isFound), ...others.filter((each) => showsAll && !isFound(each))];
+    return [...others.filter(isFound), ...others.filter((each) => isWhole(hit) && !isFound(each))];
   };
   const rows = hits.map((hit) => ({ hit, others: othersOf(hit) }));
   const hasOthers = rows.some(({ others }) => others.length > 0);
@@ -43,7 +46,7 @@ export function HitTable({ hits, columns, showsAll, current, onAround }: HitTabl
                 {name}
               </th>
             ))}
-            {hasOthers && <th scope="col">{showsAll ? 'Fields' : 'Found in'}</th>}
+            {hasOthers && <th scope="col">{hits.some(isWhole) ? 'Fields' : 'Found in'}</th>}
           </tr>
         </thead>
         <tbody>
@@ -84,11 +87,14 @@ export function HitTable({ hits, columns, showsAll, current, onAround }: HitTabl
 }
 
 function RecordCell({ hit, onAround }: { hit: Hit } & Pick<HitTableProps, 'onAround'>) {
-  const [, partition = '', offset = ''] = /-(\d+)-(\d+)$/.exec(placeOf(hit)) ?? [];
+  const { topic, partition, offset } = recordOf(hit);
+  const { timestamp, hasValue } = contentOf(hit);
+  // The list beside the record begins with it.
+  const start = timestamp < 0 ? undefined : new Date(timestamp).toJSON();
   return (
     <td class="place">
-      <a href={href(['topics', hit._index], { partition, offset })}>
-        <strong>{hit._index}</strong> {partition}:{offset}
+      <a href={href(['topics', topic], { partition, offset, start })}>
+        <strong>{topic}</strong> {partition}:{offset}
       </a>{' '}
       {onAround !== undefined && (
         <Button kind="quiet" label="Show the records around it" onClick={() => onAround(hit)}>
@@ -96,7 +102,7 @@ function RecordCell({ hit, onAround }: { hit: Hit } & Pick<HitTableProps, 'onAro
         </Button>
       )}
       <div class="muted">
-        <Timestamp ms={contentOf(hit).timestamp} />
+        <Timestamp ms={timestamp} /> {!hasValue && <Badge>tombstone</Badge>}
       </div>
     </td>
   );

@@ -31,7 +31,7 @@ import { QueryField } from './query-field.tsx';
 import { withinWords, withSimilar } from './similar.ts';
 import { TimeHistogram } from './time-histogram.tsx';
 import { includesAny } from './topic-list.ts';
-import { type Answer, type Hit, runSearch, type Search, useSearch } from './use-search.ts';
+import { type Answer, type Hit, recordOf, runSearch, type Search, useSearch } from './use-search.ts';
 
 const PAGE_HITS = 30;
 /** A search by meaning shows all its hits at once, since each page would ask the embedding service again. */
@@ -116,13 +116,12 @@ export default function SearchPage() {
     body === undefined || isHeld || isFollowing ? undefined : JSON.stringify({ ...body, ...facetsIn(zone) }),
   );
   // Each control also applies the typed texts, so that the results are what the whole form says.
-  const submit = (changes: Query = {}): void =>
-    submitQuery({
-      q: text.trim(),
-      meaning: offersMeaning && meaning.trim(),
-      ...withTopics(chosenTopics.replace(/\s/g, '')),
-      ...changes,
-    });
+  const submit = ({ topics: named = chosenTopics.replace(/\s/g, ''), ...changes }: Query = {}): void => {
+    const texts = { q: text.trim(), meaning: offersMeaning && meaning.trim(), from: query.get('from'), ...changes };
+    // The address of a search for everything must differ from that of the empty page.
+    const isAll = !(named || texts.q || texts.meaning || texts.from);
+    submitQuery({ ...texts, ...withTopics(isAll ? '*' : String(named)) });
+  };
   const isEdited =
     text.trim() !== (query.get('q') ?? '').trim() ||
     (offersMeaning && meaning.trim() !== (query.get('meaning') ?? '').trim()) ||
@@ -168,7 +167,7 @@ export default function SearchPage() {
           <FixButton text={query.get('q') ?? ''} onFix={(q) => pushQuery({ q })} />
         </ErrorNotice>
       )}
-      {around !== undefined && <AroundDialog hit={around} onClose={() => setAround(undefined)} />}
+      {around !== undefined && <AroundDialog record={recordOf(around)} onClose={() => setAround(undefined)} />}
       {isFollowing ? (
         <Following topics={topics} query={query.get('q') ?? ''} onAround={setAround} />
       ) : body === undefined || isHeld ? (
@@ -181,7 +180,7 @@ export default function SearchPage() {
               <p class="zoomed">
                 <Timestamp ms={Number(from)} /> to{' '}
                 {query.has('to') ? <Timestamp ms={Number(query.get('to'))} /> : 'now'}{' '}
-                <Button kind="quiet" onClick={() => pushQuery({ from: null, to: null })}>
+                <Button kind="quiet" onClick={() => submit({ from: null, to: null })}>
                   Show all time
                 </Button>
               </p>
@@ -194,6 +193,7 @@ export default function SearchPage() {
                 body={body}
                 isRunning={isRunning}
                 onAround={setAround}
+                submit={submit}
               />
             )}
           </>
@@ -334,19 +334,23 @@ interface ResultsProps {
   readonly body: Record<string, unknown>;
   readonly isRunning: boolean;
   readonly onAround: (hit: Hit) => void;
+  readonly submit: (changes: Query) => void;
 }
 
-function Results({ answer, topics, body, isRunning, onAround }: ResultsProps) {
-  const [more, setMore] = useState<readonly Hit[]>([]);
+/** They continue one answer, and return with it after Back. */
+const furtherPages = new WeakMap<Answer, readonly (readonly Hit[])[]>();
+
+function Results({ answer, topics, body, isRunning, onAround, submit }: ResultsProps) {
+  const pages = furtherPages.get(answer);
+  const isAtEnd = (pages?.at(-1)?.length ?? PAGE_HITS) < PAGE_HITS;
   const [isLoading, setLoading] = useState(false);
-  const [isAtEnd, setAtEnd] = useState(false);
   const [failure, setFailure] = useState<Error>();
   const { hits, aggregations } = { hits: answer.hits.hits, aggregations: answer.aggregations };
-  const all = useMemo(() => [...hits, ...more], [hits, more]);
+  const all = useMemo(() => [...hits, ...(pages?.flat() ?? [])], [hits, pages]);
   const fields = useMemo(() => namesIn(all), [all]);
   useEffect(() => learnFields(fields.keys()), [fields]);
   const usual = useMemo(() => usualColumns(hits), [hits]);
-  const columns = useColumns(`search:${topics}`, usual);
+  const columns = useColumns({ usual });
   const last = all.at(-1);
 
   const loadMore = async (): Promise<void> => {
@@ -358,8 +362,7 @@ function Results({ answer, topics, body, isRunning, onAround }: ResultsProps) {
       await runSearch(topics, further, new AbortController().signal, (found) => {
         next = found.hits.hits;
       });
-      setMore((before) => [...before, ...next]);
-      setAtEnd(next.length < PAGE_HITS);
+      furtherPages.set(answer, [...(pages ?? []), next]);
     } catch (error) {
       setFailure(error as Error);
     }
@@ -375,19 +378,19 @@ function Results({ answer, topics, body, isRunning, onAround }: ResultsProps) {
         <TimeHistogram
           buckets={aggregations.times.buckets}
           interval={aggregations.times.interval}
-          onZoom={(from, to) => pushQuery({ from, to })}
+          onZoom={(from, to) => submit({ from, to })}
         />
       )}
       {aggregations !== undefined && (aggregations.topics.buckets.length > 1 || topics !== '') && (
         <ul class="topic-facets" aria-label="Matches by topic">
-          {topics !== '' && (
+          {topics !== '' && topics !== '*' && (
             <li>
-              <Button onClick={() => pushQuery(withTopics(''))}>All topics</Button>
+              <Button onClick={() => submit({ topics: '' })}>All topics</Button>
             </li>
           )}
           {aggregations.topics.buckets.map(({ key, doc_count }) => (
             <li key={key}>
-              <Button onClick={() => pushQuery(withTopics(String(key)))}>
+              <Button onClick={() => submit({ topics: String(key) })}>
                 {key} <span class="muted">{formatCount(doc_count)}</span>
               </Button>
             </li>
@@ -398,6 +401,7 @@ function Results({ answer, topics, body, isRunning, onAround }: ResultsProps) {
         <FieldList
           fields={fields}
           columns={columns}
+          onQuery={(q) => submit({ q })}
           topics={topics}
           matching={{ query: body['query'], current: body['current'] }}
         />

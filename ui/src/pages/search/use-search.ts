@@ -1,5 +1,6 @@
 import { useCallback, useEffect, useRef, useState } from 'preact/hooks';
 import type { AnswerNotes } from '../../components/index.ts';
+import { keep, kept } from '../../kept.ts';
 import { generation } from '../../load.ts';
 import { requestLines, withQuery } from '../../request.ts';
 
@@ -14,6 +15,17 @@ export interface Hit {
 /** `topic-partition-offset`. Unlike `_id`, no document can choose it. */
 export function placeOf({ sort }: Hit): string {
   return String(sort.at(-1));
+}
+
+export interface RecordPlace {
+  readonly topic: string;
+  readonly partition: number;
+  readonly offset: number;
+}
+
+export function recordOf(hit: Hit): RecordPlace {
+  const [, partition, offset] = /-(\d+)-(\d+)$/.exec(placeOf(hit))!.map(Number);
+  return { topic: hit._index, partition: partition!, offset: offset! };
 }
 
 export interface Bucket {
@@ -71,7 +83,7 @@ export async function runSearch(
   );
 }
 
-/** Searches whenever `body`, a JSON text, changes. An undefined body sends no request. */
+/** Searches whenever `body`, a JSON text, changes. An undefined body sends no request. Back shows the former answer. */
 export function useSearch(topics: string, body: string | undefined): Search {
   const [answer, setAnswer] = useState<Answer>();
   const [error, setError] = useState<Error>();
@@ -80,13 +92,23 @@ export function useSearch(topics: string, body: string | undefined): Search {
   useEffect(() => {
     setError(undefined);
     // The previous search's hits would look like matches.
-    setAnswer(undefined);
-    if (body === undefined) return;
+    const key = JSON.stringify([topics, body, generation.value]);
+    let last = kept<Answer>(key);
+    setAnswer(last);
+    setRunning(body !== undefined && last === undefined);
+    if (body === undefined || last !== undefined) return;
     const controller = new AbortController();
     running.current = controller;
-    setRunning(true);
-    runSearch(topics, JSON.parse(body), controller.signal, setAnswer).then(
-      () => setRunning(false),
+    const onAnswer = (answer: Answer): void => {
+      last = answer;
+      setAnswer(answer);
+    };
+    runSearch(topics, JSON.parse(body), controller.signal, onAnswer).then(
+      () => {
+        if (controller.signal.aborted) return;
+        keep(key, last);
+        setRunning(false);
+      },
       (reason: Error) => {
         if (controller.signal.aborted) return;
         setRunning(false);

@@ -1,5 +1,6 @@
 // The rows on the screen as a file. Running the query again would give other rows while records arrive.
 import { csvCell } from '../../../../src/web/api/csv.ts';
+import { withoutNoise } from './numbers.ts';
 import { isNumberType, isTimeType } from './series.ts';
 
 interface Shown {
@@ -45,7 +46,10 @@ function cellsOf({ options: { time_zone: timeZone }, columns, rows }: Shown): (s
   const offsets = new Intl.DateTimeFormat('en-US', { timeZone, timeZoneName: 'longOffset' });
   const isInstant = columns.map(({ type }) => isTimeType(type) && timeZone !== 'UTC');
   return rows.map(({ cells }) =>
-    cells.map((text, at) => (isInstant[at] && text !== null ? inZone(text, offsets) : text)),
+    cells.map((text, at) => {
+      if (text === null) return null;
+      return isInstant[at] ? inZone(text, offsets) : columns[at]!.type === 'DOUBLE' ? withoutNoise(text) : text;
+    }),
   );
 }
 

@@ -55,7 +55,7 @@ export function Keys({ topic }: { topic: string }) {
 }
 
 function KeyHistory({ topic, asked }: { topic: string; asked: string }) {
-  const columns = useColumns(topic);
+  const columns = useColumns({ topic });
   const query = { key: asked, values: 'text', limit: HISTORY_LIMIT, maxLength: PREVIEW_LENGTH.fields };
   const { data, error, isLoading, reload } = useLoad<History>(withQuery(`${topicPath(topic)}/key/history`, query));
   if (error !== undefined) return <ErrorNotice error={error} onRetry={reload} />;

@@ -2,6 +2,7 @@ import { useCallback, useEffect, useState } from 'preact/hooks';
 import { Button, Caveats, Empty, ErrorNotice, HeldQuery, Notice } from '../../components/index.ts';
 import { refresh } from '../../load.ts';
 import { place, setQuery } from '../../navigation.ts';
+import { PARTITIONS_ERROR, partitionList } from '../../partition-list.ts';
 import { FixButton } from '../../query/fix-button.tsx';
 import { isLikelyText, kindOf } from '../../query/syntax.ts';
 import { RequestError } from '../../request.ts';
@@ -30,7 +31,13 @@ export function Messages({ isSearchable, ...props }: { topic: string; takesWrite
   return (
     <>
       <Toolbar view={view} isSearchable={isSearchable} />
-      {place.value.isHeld && isFiltered(view) ? <HeldQuery /> : <Records {...props} />}
+      {partitionList(view.partitions) === 'bad' ? (
+        <Notice tone="warn">Partitions: {PARTITIONS_ERROR}</Notice>
+      ) : place.value.isHeld && isFiltered(view) ? (
+        <HeldQuery />
+      ) : (
+        <Records {...props} />
+      )}
     </>
   );
 }
@@ -41,9 +48,11 @@ function Records({ topic, takesWrites }: { topic: string; takesWrites: boolean }
   const isSearch = isFiltered(view);
   const open = readOpen();
   const [dialog, setDialog] = useState<Open>();
+  /** A record that may not have been stored. */
+  const [unsure, setUnsure] = useState<Draft>();
   const [isPaused, setPaused] = useState(false);
   const [isTop, setTop] = useState(true);
-  const columns = useColumns(topic);
+  const columns = useColumns({ topic });
   const needsFields = columns.names.length > 0 || dialog === 'columns';
   const previewLength = PREVIEW_LENGTH[needsFields ? 'fields' : 'line'];
   const { loaded, isStale, more, before, stop } = useRecords(topic, isLive ? null : view, previewLength);
@@ -56,6 +65,7 @@ function Records({ topic, takesWrites }: { topic: string; takesWrites: boolean }
   const hasGaps = caveats?.gaps !== undefined;
   const openRecord = useCallback(({ partition, offset }: RecordRow) => setQuery({ partition, offset }), []);
   useKeys(records, open && keyOf(open));
+  useEffect(() => setPaused(false), [JSON.stringify(view)]);
   useEffect(() => {
     const mayBeCut = loaded.isLoading || records.some((record) => record.valueTruncated || record.keyTruncated);
     if (needsFields && !isLive && records.length > 0 && mayBeCut) refresh();
@@ -78,8 +88,12 @@ function Records({ topic, takesWrites }: { topic: string; takesWrites: boolean }
             <Button onClick={refresh} isBusy={loaded.isLoading && loaded.records.length === 0}>
               Refresh
             </Button>
-            {/^(time|offset)$/.test(startKind(view.start)) && <Button onClick={before}>Show earlier ones</Button>}
           </div>
+        )}
+        {/^(time|offset)$/.test(startKind(view.start)) && (
+          <Button disabled={loaded.isStart === true || loaded.isLoading} onClick={before}>
+            {loaded.isStart ? 'No earlier ones' : 'Show earlier ones'}
+          </Button>
         )}
         <div class="actions">
           <Button onClick={() => setDialog('columns')}>Columns</Button>
@@ -97,6 +111,13 @@ function Records({ topic, takesWrites }: { topic: string; takesWrites: boolean }
           )}
         </div>
       </div>
+      {unsure !== undefined && (
+        <Notice tone="warn">
+          <span>If your record is not among these, it was not stored.</span>
+          <Button onClick={() => setDialog(unsure)}>Open it again</Button>
+          <Button onClick={() => setUnsure(undefined)}>Discard it</Button>
+        </Notice>
+      )}
       <HeldNote held={held} isShown={hasUncommitted} />
       {view.q !== '' && error instanceof RequestError && error.status === 400 ? (
         <Notice tone="bad">
@@ -154,7 +175,12 @@ function Records({ topic, takesWrites }: { topic: string; takesWrites: boolean }
           draft={dialog}
           onClose={() => setDialog(undefined)}
           onSent={(sent) => {
-            if (sent !== undefined) setQuery(sent);
+            if (dialog === unsure) setUnsure(undefined);
+            setQuery(sent);
+            refresh();
+          }}
+          onUnsure={(draft) => {
+            setUnsure(draft);
             refresh();
           }}
         />

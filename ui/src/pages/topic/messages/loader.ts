@@ -35,6 +35,8 @@ export interface Loaded {
   readonly isLoading: boolean;
   /** There is nothing more in this direction. */
   readonly isEnd: boolean;
+  /** There is nothing before the first record. */
+  readonly isStart?: boolean;
   readonly error?: Error;
   /** Number of records prepended since the first load. */
   readonly earlierCount: number;
@@ -107,19 +109,27 @@ export class Loader {
     if (this.#controller !== undefined || this.#earlier === undefined || this.#earlier === null) return;
     const controller = new AbortController();
     this.#controller = controller;
-    try {
-      const path = this.#path('records', PAGE_RECORDS, this.#earlier);
-      const page = await request<Page>(path, { signal: controller.signal });
+    const { signal } = controller;
+    const prepend = (page: Page & Pick<SearchLine, 'error'>): void => {
+      if (signal.aborted) return;
+      if (page.error !== undefined) throw new Error(page.error);
       this.#earlier = this.#isNewestFirst ? page.newer : page.older;
       const { records, earlierCount } = this.#loaded;
       this.#change({
         records: [...page.records.toReversed(), ...records],
         earlierCount: earlierCount + page.records.length,
+        isStart: this.#earlier === null,
+        ...(page.gaps !== undefined && { caveats: page }),
       });
+    };
+    this.#change({ isLoading: true });
+    try {
+      if (this.#isSearch) await requestLines(this.#path('records/search', HITS, this.#earlier), { signal }, prepend);
+      else prepend(await request<Page>(this.#path('records', PAGE_RECORDS, this.#earlier), { signal }));
     } catch (error) {
-      if (!controller.signal.aborted) this.#change({ error: error as Error });
+      if (!signal.aborted) this.#change({ error: error as Error });
     }
-    this.#controller = undefined;
+    if (this.#controller === controller) this.stop();
   }
 
   /** Stops a search and keeps its results. */
@@ -175,7 +185,7 @@ export class Loader {
     // The list lacks the records of a gap even if the partition is back for a later page.
     const before = this.#loaded.caveats;
     const caveats = before?.gaps !== undefined && notes.gaps === undefined ? before : notes;
-    this.#change({ caveats, records: all, isEnd: isLast || next === null });
+    this.#change({ caveats, records: all, isStart: this.#earlier === null, isEnd: isLast || next === null });
   }
 
   #change(changes: Partial<Loaded>): void {

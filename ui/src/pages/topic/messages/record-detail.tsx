@@ -14,6 +14,7 @@ import { formatBytes, formatCount, formatCounted } from '../../../format.ts';
 import { useLoad } from '../../../load.ts';
 import { href, pushQuery, setQuery } from '../../../navigation.ts';
 import { withQuery } from '../../../request.ts';
+import { AroundDialog } from '../../search/around-dialog.tsx';
 import { chronikProduce, hasCommands, kcat } from './commands.ts';
 import { headerCondition, queryCondition } from './conditions.ts';
 import { isStructured } from './fields.ts';
@@ -52,6 +53,9 @@ export function RecordDetail({ topic, partition, offset, onColumn, onSendAgain }
   const [form, setForm] = useState<ValueForm>('formatted');
   const [valueFormat, setValueFormat] = useState<(typeof FORMATS)[number][0]>('');
   const [keyFormat, setKeyFormat] = useState<(typeof FORMATS)[number][0]>('');
+  const [isAround, setAround] = useState(false);
+  // A link in the dialog opens another record.
+  useEffect(() => setAround(false), [partition, offset]);
   const path = withQuery(`${topicPath(topic)}/records/${partition}/${offset}`, {
     values: 'text',
     keyFormat,
@@ -74,7 +78,7 @@ export function RecordDetail({ topic, partition, offset, onColumn, onSendAgain }
           Partition {partition}, offset {formatCount(offset)}
         </h2>
         <div class="actions">
-          {isCurrent && <Menu title="Actions" items={actionsOf(record, onSendAgain)} />}
+          {isCurrent && <Menu title="Actions" items={actionsOf(record, () => setAround(true), onSendAgain)} />}
           <Button
             kind="quiet"
             label="The record before it in the partition"
@@ -142,14 +146,15 @@ export function RecordDetail({ topic, partition, offset, onColumn, onSendAgain }
           <Headers record={record} />
         </div>
       )}
+      {isAround && <AroundDialog record={{ topic, partition, offset }} onClose={() => setAround(false)} />}
     </article>
   );
 }
 
-function actionsOf(record: RecordRow, onSendAgain: RecordDetailProps['onSendAgain']) {
+function actionsOf(record: RecordRow, onAround: () => void, onSendAgain: RecordDetailProps['onSendAgain']) {
   const { topic, partition, offset, timestamp } = record;
   const copying = (title: string, text: () => string) => ({ title, onClick: () => void copy(text()) });
-  const listFromHere = () => changeView({ start: new Date(timestamp).toISOString(), search: '', q: '', filter: '' });
+  const listFromHere = () => changeView({ start: new Date(timestamp).toISOString() });
   const isConverted = record.keyFormat === 'connect' || record.valueFormat === 'connect';
   return [
     copying('Copy value', () => record.value ?? ''),
@@ -160,6 +165,7 @@ function actionsOf(record: RecordRow, onSendAgain: RecordDetailProps['onSendAgai
           copying('Copy as kcat', () => kcat(record, location)),
         ]
       : []),
+    ...(record.uncommitted === undefined ? [{ title: 'Show the records around it', onClick: onAround }] : []),
     ...(timestamp < 0 ? [] : [{ title: 'List from this time', onClick: listFromHere }]),
     ...(record.key === null
       ? []

@@ -26,7 +26,7 @@ interface RecordTableProps {
   readonly onEnd: () => void;
   /** Whether the first rows are visible. */
   readonly onTop: (isTop: boolean) => void;
-  /** Grows when records are put before the others; the visible ones stay where they are. */
+  /** Grows when records are put before the others; the list then shows where the two meet. */
   readonly earlierCount: number;
   readonly isStale: boolean;
   /** The search text, which is highlighted in the values. */
@@ -65,9 +65,13 @@ export function RecordTable(props: RecordTableProps) {
     };
   }, [count, onEnd, onTop]);
 
+  // The next list begins at its top.
+  useEffect(() => () => onTop(true), []);
+
   const known = useRef(earlierCount);
   useLayoutEffect(() => {
-    box.current!.scrollTop += Math.max(0, earlierCount - known.current) * ROW_HEIGHT;
+    const [element, added] = [box.current!, earlierCount - known.current];
+    if (added > 0) element.scrollTop = added * ROW_HEIGHT - element.clientHeight / 2;
     known.current = earlierCount;
   }, [earlierCount]);
 

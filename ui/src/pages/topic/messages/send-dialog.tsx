@@ -10,13 +10,14 @@ const UNSURE = 'No response came, so the record may have been stored. Look for i
 interface SendDialogProps {
   readonly topic: string;
   readonly draft: Draft;
-  /** Without a place if it is not known whether the record was stored. */
-  readonly onSent: (place?: { readonly partition: number; readonly offset: number }) => void;
+  readonly onSent: (place: { readonly partition: number; readonly offset: number }) => void;
+  /** The dialog has closed, and it is not known whether this record was stored. */
+  readonly onUnsure: (draft: Draft) => void;
   readonly onClose: () => void;
 }
 
 /** Writes a record, or changes a copy of one, and sends it. */
-export function SendDialog({ topic, draft: initial, onSent, onClose }: SendDialogProps) {
+export function SendDialog({ topic, draft: initial, onSent, onUnsure, onClose }: SendDialogProps) {
   const [draft, setDraft] = useState(initial);
   const [error, setError] = useState<Error>();
   const [isBusy, setBusy] = useState(false);
@@ -43,8 +44,13 @@ export function SendDialog({ topic, draft: initial, onSent, onClose }: SendDialo
     }
   };
 
+  const close = (): void => {
+    onClose();
+    if (isUnsure) onUnsure(draft);
+  };
+
   return (
-    <Dialog title={`Send a record to ${topic}`} onClose={onClose} isWide>
+    <Dialog title={`Send a record to ${topic}`} onClose={close} isWide>
       <form
         onSubmit={(event) => {
           event.preventDefault();
@@ -83,13 +89,7 @@ export function SendDialog({ topic, draft: initial, onSent, onClose }: SendDialo
         <footer>
           <Button onClick={onClose}>Cancel</Button>
           {isUnsure ? (
-            <Button
-              kind="primary"
-              onClick={() => {
-                onClose();
-                onSent();
-              }}
-            >
+            <Button kind="primary" onClick={close}>
               Show the records
             </Button>
           ) : (

@@ -10,11 +10,14 @@ export interface Columns {
   readonly toggle: (name: string) => void;
 }
 
-/** The fields that the list shows: those in the URL, or else this browser's last choice for the topic, or else `usual`. */
-export function useColumns(topic: string, usual?: readonly string[]): Columns {
-  const key = `chronik.columns.${topic}`;
+/**
+ * The fields that a list shows: those in the URL. Otherwise a topic has this browser's last choice for it, and a search
+ * the `usual` ones of its hits.
+ */
+export function useColumns({ topic, usual }: { topic?: string; usual?: readonly string[] }): Columns {
+  const key = topic && `chronik.columns.${topic}`;
   const inAddress = place.value.query.get('columns');
-  const text = inAddress ?? stored<string>(key, '');
+  const text = inAddress ?? (key === undefined ? '' : stored<string>(key, ''));
   // Put the columns into the URL, so that others see the same view.
   useEffect(() => {
     if (inAddress === null && text !== '') setQuery({ columns: text });
@@ -23,7 +26,7 @@ export function useColumns(topic: string, usual?: readonly string[]): Columns {
   const choose = (chosen: readonly string[]): void => {
     // An empty text would stand for the usual columns.
     const columns = formatColumns(chosen) || (usual === undefined ? '' : ',');
-    store(key, columns);
+    if (key !== undefined) store(key, columns);
     setQuery({ columns });
   };
   const toggle = (name: string): void => {

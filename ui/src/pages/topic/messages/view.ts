@@ -1,7 +1,7 @@
 import { place, type Query, setQuery } from '../../../navigation.ts';
 import { zoneName } from '../../../preferences.ts';
-import type { FindKind } from '../../../query/syntax.ts';
-import { submitQuery } from '../../../typed-text.ts';
+import { type FindKind, kindOf } from '../../../query/syntax.ts';
+import { submitQuery, typedText } from '../../../typed-text.ts';
 import { narrowed } from './conditions.ts';
 
 /** The state of the Messages tab, which is entirely in the URL. */
@@ -52,8 +52,16 @@ function queryOf({ start, ...others }: Partial<View>): Query {
   return { tab: null, ...others, ...(start === undefined ? {} : { start: start === 'newest' ? null : start }) };
 }
 
+/** Also applies the text in Find, so that the list is what the whole bar says. */
 export function changeView(changes: Partial<View>): void {
-  submitQuery(queryOf(changes));
+  const { text, kind } = typedFind();
+  submitQuery(queryOf({ ...withFind(text, kind), ...changes }));
+}
+
+function typedFind(): ReturnType<typeof findOf> {
+  const applied = findOf(readView());
+  const text = typedText('find', applied.text)[0].trim();
+  return text === applied.text.trim() ? applied : { text, kind: kindOf(text) };
 }
 
 /** For a field that applies each keystroke. */
@@ -95,6 +103,6 @@ export function find(text: string, kind: FindKind = 'search'): void {
 
 /** Narrows the list. `script` and `query` are the same condition. */
 export function addCondition(script: string, query: string): void {
-  const { text, kind } = narrowed(findOf(readView()), script, query);
+  const { text, kind } = narrowed(typedFind(), script, query);
   find(text, kind);
 }
