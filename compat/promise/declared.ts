@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { globSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import type { Setting } from '../../src/config/schema/setting.ts';
+import { commandsOf, fullName, helpOf } from '../../tools/generate-command-docs.ts';
 import { exportedTypes } from './exported-types.ts';
 import { schemaLines } from './json-schema.ts';
 import { UpperBounds } from './upper-bounds.ts';
@@ -17,12 +18,14 @@ export async function declaredInterface(checkout: string): Promise<string[]> {
     await load('src/server/test-mode/actions.ts')
   ).ACTIONS;
   const chart = JSON.parse(read('deploy/helm/chronik/values.schema.json'));
-  // The reference leaves this command out.
+  const program = await (await load('src/cli/program.ts')).createProgram(['help']);
+  const { helpText } = await load('src/config/help.ts');
   const testHelp = execFileSync(join(checkout, 'bin/chronik-server'), ['test', '--help'], { encoding: 'utf8' });
   return [
     ...exportedTypes(checkout),
-    ...commands(read('docs/command-reference.md')),
-    ...commands(`## chronik-server test\n${testHelp}`),
+    ...commandLines('chronik-server', helpText()),
+    ...commandsOf(program).flatMap((command) => [...commandLines(fullName(command), helpOf(command))]),
+    ...commandLines('chronik-server test', testHelp),
     ...settings('broker', brokerSchema),
     ...settings('topic', topicSchema),
     ...settings('group', groupSchema),
@@ -39,22 +42,20 @@ export async function declaredInterface(checkout: string): Promise<string[]> {
   ];
 }
 
-/** `reference` has a heading and the output of `--help` for each command. */
-function* commands(reference: string): Iterable<string> {
-  for (const section of reference.split(/^#{2,} /m).slice(1)) {
-    const command = `command ${section.slice(0, section.indexOf('\n'))}`;
-    yield command;
-    for (const [, flags, help] of section.matchAll(/^ {2}(-\S+(?: \S+)*)(.*(?:\n {4,}\S.*)*)/gm)) {
-      const names = flags!.match(/(?<=^| )--?[\w-]+/g)!;
-      const argument = /[<A-Z]/.test(flags!.replaceAll(/(?<=^| )--?[\w-]+/g, '')) ? ' VALUE' : '';
-      for (const name of names) yield `${command} ${name}${argument}`;
-      const text = help!.replaceAll(/\s+/g, ' ');
-      const choices = /choices: ((?:"[^"]*",? ?)+)/.exec(text)?.[1]?.match(/"[^"]*"/g) ?? [];
-      for (const choice of choices) yield `${command} ${names.at(-1)} ${choice}`;
-      // A default in words is part of the wording.
-      const value = /\(default:? ("[^"]*"|-?\d+)\)/.exec(text)?.[1];
-      if (value !== undefined) yield `${command} ${names.at(-1)} default ${value}`;
-    }
+/** `output` is what `--help` prints for the command. */
+function* commandLines(title: string, output: string): Iterable<string> {
+  const command = `command ${title}`;
+  yield command;
+  for (const [, flags, help] of output.matchAll(/^ {2}(-\S+(?: \S+)*)(.*(?:\n {4,}\S.*)*)/gm)) {
+    const names = flags!.match(/(?<=^| )--?[\w-]+/g)!;
+    const argument = /[<A-Z]/.test(flags!.replaceAll(/(?<=^| )--?[\w-]+/g, '')) ? ' VALUE' : '';
+    for (const name of names) yield `${command} ${name}${argument}`;
+    const text = help!.replaceAll(/\s+/g, ' ');
+    const choices = /choices: ((?:"[^"]*",? ?)+)/.exec(text)?.[1]?.match(/"[^"]*"/g) ?? [];
+    for (const choice of choices) yield `${command} ${names.at(-1)} ${choice}`;
+    // A default in words is part of the wording.
+    const value = /\(default:? ("[^"]*"|-?\d+)\)/.exec(text)?.[1];
+    if (value !== undefined) yield `${command} ${names.at(-1)} default ${value}`;
   }
 }
 
