@@ -2,6 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { flagName, variableName } from '../src/config/names.ts';
 import {
+  brokerSchema,
   brokerSections,
   clientMetricsSchema,
   groupSchema,
@@ -17,15 +18,12 @@ const PAGE = fileURLToPath(new URL('../docs/configuration.md', import.meta.url))
 export function renderConfigReference(): string {
   const parts = [introduction()];
   for (const { title, settings } of brokerSections) {
-    const working = settings.filter((setting) => setting.works);
+    const working = settings.filter((each) => each.works && !isShownWithTopics(each) && !isShownWithGroups(each));
     if (working.length > 0) parts.push(`## ${title}\n\n${brokerTable(working)}`);
   }
   parts.push(`## Topics\n\nSet these when you create a topic, or later (\`chronik topic alter\`, \`kafka-configs --alter\`). The server's setting
-in the last column gives the default.\n\n${topicTable()}`);
-  const groups = [...groupSchema.values()].filter((setting) => setting.works);
-  parts.push(
-    `## Groups\n\nSet for one group (\`kafka-configs --entity-type groups\`), within the server's bounds.\n\n${plainTable(groups)}`,
-  );
+in the last column gives the default. Unless a table above has that setting, it takes the same values and is live.\n\n${topicTable()}`);
+  parts.push(groupsSection());
   parts.push(`## Client metrics
 
 Set for one subscription (\`kafka-client-metrics\`, \`chronik config set client-metrics:NAME\`), which asks clients for their
@@ -63,17 +61,20 @@ Settings that also exist in Apache Kafka have the same names. Those marked *live
 (\`kafka-configs --entity-type brokers\`), for all nodes or for one. If a default differs from Kafka's, the table shows both and the
 text says why.
 
-A cluster in a file:
+## Ways to start a cluster
 
-\`\`\`toml
-node_id = 1
+The guides use [a file](cluster.md#start-a-cluster). These three ways start the same member:
 
-[cluster]
-enabled = true
-peers = ["a:9092:9093", "b:9092:9093", "c:9092:9093"]   # ids are 1, 2, 3; others: "0@a:9092:9093"
-\`\`\`
+| from | example |
+| --- | --- |
+| a file | \`chronik-server start --config cluster.toml --node-id 1\` |
+| variables | \`CHRONIK_CLUSTER_ENABLED=true CHRONIK_NODE_ID=1 CHRONIK_CLUSTER_PEERS=a:9092:9093,b:9092:9093,c:9092:9093 chronik-server\`, also with the command \`standalone\` |
+| flags | \`chronik-server raft-cluster --node-id 1 --advertised-addr a --raft-addr 0.0.0.0:9093 --peers 2@b:9093,3@c:9093\`, which names only the other members |
 
-Peers can also be tables, \`[[peers]]\`, with \`id\`, \`host\`, \`kafka_port\` and \`raft_port\`.
+Node ids are the positions in \`cluster.peers\`, from 1, unless the peers have ids, as in \`0@a:9092:9093\`. In a file, peers can also be tables,
+\`[[peers]]\`, with \`id\`, \`host\`, \`kafka_port\` and \`raft_port\`.
+
+\`--bootstrap\` without peers creates a cluster of one node that others join later. Then replace the flag by the peer list, or the node creates a second cluster if it loses its disk.
 
 ## Kafka's server.properties
 
@@ -109,7 +110,10 @@ A setting's own variable takes precedence. Variables for features that this serv
 | \`CHRONIK_TLS_CERT\`, \`CHRONIK_TLS_KEY\`, \`CHRONIK_TLS_CA_CERT\`, \`CHRONIK_TLS_REQUIRE_CLIENT_CERT\` | TLS on the Kafka port |
 | \`CHRONIK_SASL_USERS\` | users for PLAIN. Unlike there, every client must then log in, and there are no default users |
 | \`CHRONIK_ACL_ENABLED\`, \`CHRONIK_ACL_SUPER_USERS\` | \`authorizer.class.name\`, \`super.users\`. Unlike there, ACLs are enforced |
-| \`CHRONIK_ACL_ALLOW_IF_NO_ACL\` | \`allow.everyone.if.no.acl.found\`; the default is false here |`;
+| \`CHRONIK_ACL_ALLOW_IF_NO_ACL\` | \`allow.everyone.if.no.acl.found\`; the default is false here |
+
+Its routes \`/_vector/topics\` and \`/_vector/TOPIC/search\`, \`search_by_vector\`, \`hybrid\` and \`stats\` [search by meaning](search-by-meaning.md), without \`rerank\`.
+Except in \`hybrid\`, \`score\` is a distance. \`text_topics\` lists the topics that can be searched with a text.`;
 }
 
 function cell(text: string): string {
@@ -132,11 +136,52 @@ function allowedOf(setting: Setting): string {
     .replace(/^a number/, 'a fraction');
 }
 
-/** A server's setting that only repeats a topic's refers to that. */
-function meaningOf({ name, documentation }: Setting): string {
-  const [twin] = [...topicSynonyms].find(([, synonym]) => synonym === name) ?? [];
-  const isRepeated = twin !== undefined && topicSchema.get(twin)?.documentation === documentation;
-  return isRepeated ? `Default of [${twin}](#topics).` : cell(documentation);
+/** Whether the row of a topic's setting says everything about this setting of the server. */
+function isShownWithTopics(setting: Setting): boolean {
+  const [name = ''] = [...topicSynonyms].find(([, synonym]) => synonym === setting.name) ?? [];
+  const twin = topicSchema.get(name);
+  return (
+    twin?.works === true &&
+    [twin.documentation, `Default of the topic setting ${name}.`].includes(setting.documentation) &&
+    setting.update !== 'read-only' &&
+    nameOf(setting) === `\`${setting.name}\`` &&
+    allowedOf(setting) === allowedOf(twin) &&
+    defaultOf(setting) === defaultOf(twin)
+  );
+}
+
+const GROUP_SETTINGS = [...groupSchema.values()].filter((setting) => setting.works);
+
+/** The server's setting with the default, or with a bound, of a group's setting. */
+function ofServer({ name }: Setting, bound: '' | 'min.' | 'max.' = ''): Setting | undefined {
+  const setting = brokerSchema.get(`group.${name.replace('.', `.${bound}`)}`);
+  return setting?.works ? setting : undefined;
+}
+
+/** Whether the tables of groups say everything about this setting of the server. */
+function isShownWithGroups(setting: Setting): boolean {
+  const isRepeated = (twin: Setting): boolean =>
+    ofServer(twin) === setting && allowedOf(setting) === allowedOf(twin) && defaultOf(setting) === defaultOf(twin);
+  const isBound = (of: Setting): boolean => ofServer(of, 'min.') === setting || ofServer(of, 'max.') === setting;
+  return setting.update === 'read-only' && GROUP_SETTINGS.some((each) => isRepeated(each) || isBound(each));
+}
+
+function groupsSection(): string {
+  const bounds = GROUP_SETTINGS.flatMap((setting) => {
+    const cells = [ofServer(setting, 'min.'), ofServer(setting, 'max.')].map((bound) =>
+      bound === undefined ? '' : `${nameOf(bound)}: ${defaultOf(bound)} (${allowedOf(bound)})`,
+    );
+    return cells.join('') === '' ? [] : [`| ${nameOf(setting)} | ${cells.join(' | ')} |`];
+  });
+  return `## Groups
+
+Set these for one group (\`chronik config set group:NAME\`, \`kafka-configs --entity-type groups\`). The server's setting in the last column gives the default.
+
+${tableWithSources(GROUP_SETTINGS, (setting) => ofServer(setting)?.name)}
+
+These settings of the server limit what a group can set. Each has its default, and in brackets the allowed values.
+
+${['| group\u2019s setting | minimum | maximum |', '| --- | --- | --- |', ...bounds].join('\n')}`;
 }
 
 function nameOf(setting: Setting): string {
@@ -147,7 +192,7 @@ function nameOf(setting: Setting): string {
 function brokerTable(settings: readonly Setting[]): string {
   const rows = settings.map((setting) => {
     const live = setting.update === 'read-only' ? '' : 'live';
-    return `| ${nameOf(setting)} | ${meaningOf(setting)} | ${cell(allowedOf(setting))} | ${defaultOf(setting)} | ${live} |`;
+    return `| ${nameOf(setting)} | ${cell(setting.documentation)} | ${cell(allowedOf(setting))} | ${defaultOf(setting)} | ${live} |`;
   });
   return ['| name | meaning | allowed | default | |', '| --- | --- | --- | --- | --- |', ...rows].join('\n');
 }
@@ -161,13 +206,17 @@ function plainTable(settings: readonly Setting[]): string {
 }
 
 function topicTable(): string {
-  const rows = [...topicSchema.values()]
-    .filter((setting) => setting.works)
-    .map((setting) => {
-      const synonym = topicSynonyms.get(setting.name);
-      const source = synonym === undefined ? '' : `\`${synonym}\``;
-      return `| \`${setting.name}\` | ${cell(setting.documentation)} | ${cell(allowedOf(setting))} | ${defaultOf(setting)} | ${source} |`;
-    });
+  const settings = [...topicSchema.values()].filter((setting) => setting.works);
+  return tableWithSources(settings, ({ name }) => topicSynonyms.get(name));
+}
+
+/** `sourceOf` names the server's setting that gives the default. */
+function tableWithSources(settings: readonly Setting[], sourceOf: (setting: Setting) => string | undefined): string {
+  const rows = settings.map((setting) => {
+    const name = sourceOf(setting);
+    const source = name === undefined ? '' : `\`${name}\``;
+    return `| ${nameOf(setting)} | ${cell(setting.documentation)} | ${cell(allowedOf(setting))} | ${defaultOf(setting)} | ${source} |`;
+  });
   return [
     '| name | meaning | allowed | default | server\u2019s setting |',
     '| --- | --- | --- | --- | --- |',

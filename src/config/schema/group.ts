@@ -90,7 +90,12 @@ share.assignor.offload.enable boolean true M C -
   int('streams.heartbeat.interval.ms', 5000, 'Interval at which members of a streams group send heartbeats.', {
     min: 1,
   }),
-  int('streams.initial.rebalance.delay.ms', 3000, 'Time that the first assignment waits for more members.', { min: 0 }),
+  int(
+    'streams.initial.rebalance.delay.ms',
+    3000,
+    'Time that the first assignment waits for more members, so that tasks need not move when they join.',
+    { min: 0 },
+  ),
   int('streams.num.standby.replicas', 0, 'Copies of the state of each task, besides the active one.', { min: 0 }),
   int(
     'streams.task.offset.interval.ms',
