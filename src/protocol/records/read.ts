@@ -1,4 +1,4 @@
-import { decompress } from './compression.ts';
+import { decompress, withDecompressed } from './compression.ts';
 import * as header from './header.ts';
 import { RecordsError } from './records-error.ts';
 import { VarintCursor } from './varint.ts';
@@ -43,9 +43,35 @@ export function* readRecordChunks(
   countMax: number,
 ): Generator<KafkaRecord[], void> {
   const end = at + header.sizeBytes(buffer, at);
-  const count = header.recordsCount(buffer, at);
   const codec = header.compression(buffer, at);
-  const bytes = decompress(codec, buffer.subarray(at + header.HEADER_BYTES, end), options.uncompressedBytesMax);
+  const stored = buffer.subarray(at + header.HEADER_BYTES, end);
+  const { offsets, uncompressedBytesMax: bytesMax } = options;
+  const parse = (bytes: Buffer) => parseRecords(buffer, at, bytes, options, countMax);
+  if (offsets === undefined || codec === header.Compression.None) yield* parse(decompress(codec, stored, bytesMax));
+  // A few records then neither need a copy of the whole batch, nor keep it in memory.
+  else
+    yield* withDecompressed(codec, stored, bytesMax, (bytes) => Array.from(parse(bytes), (some) => some.map(copied)));
+}
+
+function copied({ key, value, headers, ...place }: KafkaRecord): KafkaRecord {
+  const copy = (bytes: Buffer | null): Buffer | null => bytes && Buffer.from(bytes);
+  return {
+    ...place,
+    key: copy(key),
+    value: copy(value),
+    headers: headers.map((each) => ({ key: each.key, value: copy(each.value) })),
+  };
+}
+
+/** `bytes`: the decompressed records of the batch at `at`. */
+function* parseRecords(
+  buffer: Buffer,
+  at: number,
+  bytes: Buffer,
+  options: ReadRecordsOptions,
+  countMax: number,
+): Generator<KafkaRecord[], void> {
+  const count = header.recordsCount(buffer, at);
   const baseOffset = header.baseOffset(buffer, at);
   const baseTimestamp = header.baseTimestamp(buffer, at);
   const appendTime = header.isLogAppendTime(buffer, at) && options.ownTimestamps !== true;
