@@ -1,5 +1,5 @@
 import { type Leaf, scalarOf } from '../../values/index.ts';
-import type { Rows } from '../table/rows.ts';
+import { firstOfEachCode, type Rows } from '../table/rows.ts';
 import type { Vector } from '../table/vector.ts';
 import { type Aggregation, aggregation } from './aggregation.ts';
 import type { Entries } from './entries.ts';
@@ -10,7 +10,7 @@ const SAMPLE_MAX = 10_000;
 
 interface Sample {
   /** The sampled hashes: those divisible by 2^level. */
-  hashes: Set<number>;
+  readonly hashes: Set<number>;
   level: number;
 }
 
@@ -22,7 +22,7 @@ export function cardinality(source: ValueSource, entries: Entries): Aggregation 
     state.hashes.add(hash);
     while (state.hashes.size > SAMPLE_MAX) {
       state.level++;
-      state.hashes = new Set([...state.hashes].filter((each) => isSampled(each, state.level)));
+      thinOut(state);
     }
   };
   const hashOfLeaf = (leaf: Leaf): number => {
@@ -35,17 +35,15 @@ export function cardinality(source: ValueSource, entries: Entries): Aggregation 
   };
   const addVector = (state: Sample, vector: Vector, rows: Rows): void => {
     const hashes = vector.notes(source.field.isKeyword ? 'hashes of keywords' : 'hashes');
-    const { positions } = vector.valuesIn(rows);
+    const { positions: all } = vector.valuesIn(rows);
     const { codes } = vector.column;
-    // Each value of a dictionary is added only once.
-    const isAdded = new Uint8Array(codes === undefined ? 0 : hashes.length);
+    const positions = codes === undefined ? all : firstOfEachCode(all, codes, hashes.length);
     for (let index = 0; index < positions.length; index++) {
       const position = positions[index]!;
       const at = codes === undefined ? position : codes[position]!;
-      if (codes !== undefined && isAdded[at] === 1) continue;
-      if (codes !== undefined) isAdded[at] = 1;
       if (hashes[at] === 0) hashes[at] = hashOfLeaf(vector.leaf(position));
-      if (!Number.isNaN(hashes[at])) add(state, hashes[at]!);
+      const hash = hashes[at]!;
+      if (isSampled(hash, state.level) && !Number.isNaN(hash)) add(state, hash);
     }
   };
   return aggregation<Sample>({
@@ -61,12 +59,16 @@ export function cardinality(source: ValueSource, entries: Entries): Aggregation 
     merge(into, from) {
       if (from.level > into.level) {
         into.level = from.level;
-        into.hashes = new Set([...into.hashes].filter((each) => isSampled(each, into.level)));
+        thinOut(into);
       }
       for (const hash of from.hashes) add(into, hash);
     },
     finish: ({ hashes, level }) => ({ value: hashes.size * 2 ** level }),
   });
+}
+
+function thinOut({ hashes, level }: Sample): void {
+  for (const hash of hashes) if (!isSampled(hash, level)) hashes.delete(hash);
 }
 
 function isSampled(hash: number, level: number): boolean {

@@ -9,6 +9,8 @@ const NO_GROUP = 0;
 const UNKNOWN = -1;
 /** Times mostly ascend, so this many neighbors are often in one group. */
 const BLOCK = 128;
+/** Numbers without an order are put into this many cells of equal width, most of which lie within one group. */
+const CELLS = 1_024;
 
 /** Gives the key of a value; undefined if it belongs to no group. */
 export interface Grouping<Key> {
@@ -94,15 +96,15 @@ function byValues<Key>(vectors: readonly Vector[], rows: Rows, grouping: Groupin
       numberOf(own.hasNumbers ? ofNumber(own.leaf(at) as number) : grouping.ofLeaf(own.leaf(at)));
     let groups: Int32Array;
     if (codes !== undefined) groups = groupsByCode(positions, codes, own.distinctCount, groupAt);
-    else if (own.hasNumbers)
-      groups = groupsByNumber(
-        positions,
-        own.numbersAt(positions),
-        ofNumber,
-        numberOf,
-        grouping.ofTime && commonKey(ofNumber, grouping),
-      );
-    else groups = positions.map(groupAt);
+    else if (own.hasNumbers) {
+      const [values, keyOfAll] = [own.numbersAt(positions), grouping.ofTime && commonKey(ofNumber, grouping)];
+      const groupOf = (value: number): number => numberOf(ofNumber(value));
+      const groupOfAll: GroupOfAll | undefined = keyOfAll && ((min, max) => numberOf(keyOfAll(min, max)));
+      groups =
+        groupOfAll !== undefined && own.bounds !== undefined && positions.length > 4 * CELLS
+          ? groupsByCell(positions, values, groupOf, groupOfAll)
+          : groupsByBlock(positions, values, groupOf, groupOfAll);
+    } else groups = positions.map(groupAt);
     if (owners !== rows) dropRepeats(owners, groups, numbers.size);
     const { sorted, ends } = sortedByGroup(owners, groups, numbers.size + 1);
     for (const [key, group] of numbers) {
@@ -132,21 +134,65 @@ function groupsByCode(
   return groups;
 }
 
-function groupsByNumber<Key>(
+/** As `KeyOfAll`, with {@link NO_GROUP} for undefined. */
+type GroupOfAll = (min: number, max: number) => number;
+
+function groupsByBlock(
   positions: Int32Array,
   numbers: Numbers,
-  keyOf: (value: number) => Key | undefined,
-  numberOf: (key: Key | undefined) => number,
-  keyOfAll: KeyOfAll<Key> | undefined,
+  groupOf: (value: number) => number,
+  groupOfAll: GroupOfAll | undefined,
 ): Int32Array {
   const groups = new Int32Array(positions.length);
   for (let from = 0; from < positions.length; from += BLOCK) {
     const to = Math.min(positions.length, from + BLOCK);
-    const key = keyOfAll?.(...extremesOf(numbers, positions, from, to));
-    if (key !== undefined) groups.fill(numberOf(key), from, to);
-    else for (let index = from; index < to; index++) groups[index] = numberOf(keyOf(numbers[positions[index]!]!));
+    const group = groupOfAll?.(...extremesOf(numbers, positions, from, to)) ?? NO_GROUP;
+    if (group !== NO_GROUP) groups.fill(group, from, to);
+    else for (let index = from; index < to; index++) groups[index] = groupOf(numbers[positions[index]!]!);
   }
   return groups;
+}
+
+/** For finite numbers. */
+function groupsByCell(
+  positions: Int32Array,
+  numbers: Numbers,
+  groupOf: (value: number) => number,
+  groupOfAll: GroupOfAll,
+): Int32Array {
+  const [mins, maxes] = [new Float64Array(CELLS).fill(Infinity), new Float64Array(CELLS).fill(-Infinity)];
+  const groups = cellsOf(positions, numbers, mins, maxes);
+  const byCell = Int32Array.from(mins, (min, cell) => (min === Infinity ? NO_GROUP : groupOfAll(min, maxes[cell]!)));
+  for (const index of replaceCells(groups, byCell)) groups[index] = groupOf(numbers[positions[index]!]!);
+  return groups;
+}
+
+/** Also finds the bounds of each cell. They decide, so rounding cannot put a number into a wrong group. */
+function cellsOf(positions: Int32Array, numbers: Numbers, mins: Float64Array, maxes: Float64Array): Int32Array {
+  const [min, max] = extremesOf(numbers, positions, 0, positions.length);
+  const scale = (CELLS - 1) / (max - min);
+  const cells = new Int32Array(positions.length);
+  for (let index = 0; index < positions.length; index++) {
+    const value = numbers[positions[index]!]!;
+    const cell = ((value - min) * scale) & (CELLS - 1);
+    cells[index] = cell;
+    if (value < mins[cell]!) mins[cell] = value;
+    if (value > maxes[cell]!) maxes[cell] = value;
+  }
+  return cells;
+}
+
+/** Returns the indexes whose cell has several groups. */
+function replaceCells(cells: Int32Array, byCell: Int32Array): Int32Array {
+  const mixed = scratch(cells.length);
+  let count = 0;
+  for (let index = 0; index < cells.length; index++) {
+    const group = byCell[cells[index]!]!;
+    cells[index] = group;
+    mixed[count] = index;
+    count += Number(group === NO_GROUP);
+  }
+  return mixed.slice(0, count);
 }
 
 function dropRepeats(owners: Int32Array, groups: Int32Array, groupCount: number): void {

@@ -3,6 +3,9 @@ export type Rows = Int32Array;
 
 export const NO_ROWS: Rows = new Int32Array(0);
 
+/** A binary search for one row costs as much as marking this many. */
+const SEARCH_COST = 64;
+
 let spare = new Int32Array(0);
 
 /** Room for a result of unknown size, until the next call. A copy of the used part costs less than a large new array. */
@@ -50,17 +53,33 @@ export function without(a: Rows, b: Rows): Rows {
   return b.length === 0 ? a : sieve(a, b, false);
 }
 
+/** By row, and all 0 between two calls of `sieve`. */
+let marks = new Uint8Array(0);
+
 function sieve(a: Rows, b: Rows, keepsCommon: boolean): Rows {
-  const kept = scratch(a.length);
-  let other = 0;
+  if (a.length === 0) return a;
+  const others = b.subarray(firstFrom(b, a[0]!), firstFrom(b, a.at(-1)! + 1));
+  if (others.length > SEARCH_COST * a.length)
+    return a.filter((row) => (others[firstFrom(others, row)] === row) === keepsCommon);
+  if (marks.length <= a.at(-1)!) marks = new Uint8Array(2 * a.at(-1)! + 1);
+  mark(marks, others);
+  const kept = withoutMark(a, marks, Number(!keepsCommon));
+  marks.fill(0, a[0], a.at(-1)! + 1);
+  return kept;
+}
+
+function mark(marks: Uint8Array, rows: Rows): void {
+  for (let at = 0; at < rows.length; at++) marks[rows[at]!] = 1;
+}
+
+/** It has no branch, which the processor could not predict. */
+function withoutMark(rows: Rows, marks: Uint8Array, unwanted: number): Rows {
+  const kept = scratch(rows.length);
   let count = 0;
-  const missing = b[b.length - 1]! - (b.length - 1);
-  for (let at = 0; at < a.length; at++) {
-    const row = a[at]!;
-    // No row stands further back than all missing rows can move it.
-    other = Math.max(other, Math.min(b.length, row - missing));
-    while (other < b.length && b[other]! < row) other++;
-    if ((other < b.length && b[other] === row) === keepsCommon) kept[count++] = row;
+  for (let at = 0; at < rows.length; at++) {
+    const row = rows[at]!;
+    kept[count] = row;
+    count += marks[row]! ^ unwanted;
   }
   return kept.slice(0, count);
 }
@@ -96,4 +115,18 @@ export function countCodes(positions: Int32Array, codes: Uint8Array | Uint16Arra
   const counts = new Int32Array(size);
   for (let at = 0; at < positions.length; at++) counts[codes[positions[at]!]!]!++;
   return counts;
+}
+
+/** The first position with each code. */
+export function firstOfEachCode(positions: Int32Array, codes: Uint8Array | Uint16Array, size: number): Int32Array {
+  const [isSeen, firsts] = [new Uint8Array(size), scratch(size)];
+  let count = 0;
+  for (let at = 0; at < positions.length; at++) {
+    const position = positions[at]!;
+    const code = codes[position]!;
+    firsts[count] = position;
+    count += 1 - isSeen[code]!;
+    isSeen[code] = 1;
+  }
+  return firsts.slice(0, count);
 }
