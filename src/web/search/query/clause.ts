@@ -156,16 +156,21 @@ export function boosted(clause: Clause, boost: number): Clause {
   if (boost === 1) return clause;
   const times = (plain: number): number => (plain === NO_MATCH ? NO_MATCH : plain * boost);
   const score = withColumns((document) => times(clause.score(document)), {
-    ofRows: (table, rows) => scoreMatches(clause, table, rows).map(times),
+    ofRows: (table, rows) => multiplied(scoreMatches(clause, table, rows), boost),
     findsMatches: clause.score.columns?.findsMatches === true,
     ofUnits(table) {
       const plain = unitsOf(clause, table);
-      return plain && unitScores(plain.column, plain.units, plain.scores.map(times));
+      return plain && unitScores(plain.column, plain.units, multiplied(plain.scores.slice(), boost));
     },
     ceiling: (table) => Math.min(Number.MAX_VALUE, times(ceilingOf(clause, table))),
   });
   const { prefilter, select, field, marks } = clause;
   return { score, prefilter, select, field, marks };
+}
+
+function multiplied(scores: Float64Array, boost: number): Float64Array {
+  for (let at = 0; at < scores.length; at++) if (scores[at] !== NO_MATCH) scores[at]! *= boost;
+  return scores;
 }
 
 export function withMinimum(clause: Clause, minimum: string | undefined): Clause {

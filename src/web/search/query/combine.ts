@@ -1,6 +1,7 @@
+import { firstNumbers, newTextSet, textsInSet } from '../../store/index.ts';
 import type { Document } from '../document/document.ts';
 import { SearchError } from '../request/search-error.ts';
-import { add, bytesOfUnits, gather, orZero, sumOfUnits, type UnitScores } from '../score/unit-scores.ts';
+import { add, bytesOfUnits, gather, NO_UNITS, orZero, sumOfUnits, type UnitScores } from '../score/unit-scores.ts';
 import { NO_ROWS, type Rows, union, unionOf, without } from '../table/rows.ts';
 import type { Table } from '../table/table.ts';
 import {
@@ -117,11 +118,16 @@ function anyOf(clauses: readonly Clause[], table: Table, rows: Rows): Rows {
 
 function someOf(clauses: readonly Clause[], min: number, table: Table, rows: Rows): Rows {
   const counts = new Int32Array(table.rowCount);
-  for (const clause of clauses) {
-    const found = selectRows(clause, table, rows);
-    for (let at = 0; at < found.length; at++) counts[found[at]!]!++;
+  const enough = newTextSet(table.rowCount);
+  for (const clause of clauses) countRowsIn(selectRows(clause, table, rows), counts, min, enough);
+  return textsInSet(enough);
+}
+
+function countRowsIn(found: Rows, counts: Int32Array, min: number, enough: Int32Array): void {
+  for (let at = 0; at < found.length; at++) {
+    const row = found[at]!;
+    enough[row >> 5]! |= Number(++counts[row]! === min) << row;
   }
-  return rows.filter((row) => counts[row]! >= min);
 }
 
 /** Computed once for a table, also if it is read in slices. Its highest score is a far lower ceiling than the sum of theirs. */
@@ -193,25 +199,55 @@ function bestScore(
     }
     return total(best, sum);
   };
+  // Of the many fields of a record, mostly one has the word. Its scores are then those of all.
+  const matchingIn = (table: Table): readonly Clause[] =>
+    table.remember(
+      score,
+      table,
+      () => inTable(table).filter((clause) => mayMatch(clause, table)),
+      () => 0,
+    );
   return withColumns(score, {
     ofRows(table, rows) {
+      const clauses = matchingIn(table);
+      if (clauses.length === 1) return scoreMatches(clauses[0]!, table, rows);
       const [bests, sums] = [new Float64Array(rows.length), new Float64Array(tieBreaker === 0 ? 0 : rows.length)];
-      for (const clause of inTable(table)) {
+      for (const clause of clauses) {
         const scores = scoreRows(clause, table, rows);
         if (scores === undefined) continue;
         addScores(sums, scores);
-        for (let at = 0; at < bests.length; at++) bests[at] = Math.max(bests[at]!, scores[at]!);
+        raiseScores(bests, scores);
       }
-      return tieBreaker === 0 ? bests : bests.map((best, at) => total(best, sums[at]!));
+      addOthers(bests, sums, tieBreaker);
+      return bests;
+    },
+    ofUnits(table) {
+      const clauses = matchingIn(table);
+      return clauses.length === 0 ? NO_UNITS : clauses.length === 1 ? unitsOf(clauses[0]!, table) : undefined;
     },
     ceiling(table) {
-      const ceilings = inTable(table).map((clause) => ceilingOf(clause, table));
+      const ceilings = matchingIn(table).map((clause) => ceilingOf(clause, table));
       const best = ceilings.reduce((most, each) => Math.max(most, each), NO_MATCH);
-      if (best === NO_MATCH || tieBreaker <= 0) return best;
+      if (ceilings.length <= 1 || best === NO_MATCH || tieBreaker <= 0) return best;
       const sum = ceilings.reduce((all, each) => all + Math.max(0, each), 0);
       return tieBreaker <= 1 ? total(best, sum) : tieBreaker * sum;
     },
   });
+}
+
+/** False only if no row of the table matches. */
+function mayMatch(clause: Clause, table: Table): boolean {
+  if (ceilingOf(clause, table) === NO_MATCH) return false;
+  if (clause.field === undefined || clause.score.columns?.findsMatches === true) return true;
+  return table.candidates(clause.prefilter, firstNumbers(table.rowCount)).length > 0;
+}
+
+function raiseScores(bests: Float64Array, scores: Float64Array): void {
+  for (let at = 0; at < bests.length; at++) bests[at] = Math.max(bests[at]!, scores[at]!);
+}
+
+function addOthers(bests: Float64Array, sums: Float64Array, share: number): void {
+  for (let at = 0; at < sums.length; at++) bests[at]! += share * (sums[at]! - bests[at]!);
 }
 
 /** The matches of a clause with their scores, and those of another reading of the same text. */
@@ -286,16 +322,20 @@ export function boolClause(parts: BoolParts): Clause {
     return without(found, anyOf(mustNot, table, found));
   };
   const last = needed.at(-1)!;
+  let unwanted: Clause | undefined;
   let excluded: Clause | undefined;
   return {
     score: withColumns(score, columns),
     prefilter: and(prefilters),
     select,
     count(table, rows) {
-      if (mustNot.length > 0) excluded ??= atLeast([last, atLeast(mustNot, 1)], 2);
-      if (excluded !== undefined && excluded.field === undefined) return select(table, rows).length;
       const left = allOf(needed.slice(0, -1), table, rows);
-      return countRows(last, table, left) - (excluded === undefined ? 0 : countRows(excluded, table, left));
+      if (mustNot.length === 0) return countRows(last, table, left);
+      unwanted ??= atLeast(mustNot, 1);
+      excluded ??= atLeast([last, unwanted], 2);
+      if (excluded.field !== undefined) return countRows(last, table, left) - countRows(excluded, table, left);
+      const found = selectRows(last, table, left);
+      return found.length - countRows(unwanted, table, found);
     },
     field: filter.length + mustNot.length === 0 ? positive.field : undefined,
     marks: [...must, ...filter, ...should].flatMap(({ marks }) => marks),

@@ -6,6 +6,9 @@ import type { Vector } from '../table/vector.ts';
 
 type TermFrequencies = readonly (readonly [term: string, frequencies: Frequencies])[];
 
+/** By the first vector of a name. */
+const knownLengths = new WeakMap<Vector, Int32Array>();
+
 let spare = new Float64Array(0);
 
 /** The values that a table has under one full name, as scores see them: the words of its strings, and its booleans. */
@@ -29,26 +32,19 @@ export class NamedValues {
 
   /** By row: the number of its words. */
   rowLengths(): Int32Array {
-    return this.table.remember(
-      NamedValues,
-      this.strings[0] ?? this.#booleans[0]!,
-      () => this.#lengthsOf(firstNumbers(this.table.rowCount)),
-      (lengths) => lengths.byteLength,
-    );
+    return knownLengths.getOrInsertComputed(this.strings[0] ?? this.#booleans[0]!, () => {
+      const lengths = this.#lengthsOf(firstNumbers(this.table.rowCount));
+      this.table.reserve(lengths.byteLength);
+      return lengths;
+    });
   }
 
   /** How many of the rows have words, and the number of these words. */
   sizeOf(rows: Rows): { readonly records: number; readonly length: number } {
-    const size = { records: 0, length: 0 };
-    if (this.strings.length + this.#booleans.length === 0) return size;
+    if (this.strings.length + this.#booleans.length === 0) return { records: 0, length: 0 };
     const { onlyTexts } = this;
-    const lengths = onlyTexts === undefined ? this.#lengthsOf(rows) : onlyTexts.terms!.lengths;
-    const units = onlyTexts?.textsAt(onlyTexts.valuesIn(rows).positions) ?? rows;
-    for (let at = 0; at < units.length; at++) {
-      size.records += Number(lengths[units[at]!]! > 0);
-      size.length += lengths[units[at]!]!;
-    }
-    return size;
+    if (onlyTexts === undefined) return sizeAt(rows, undefined, this.rowLengths());
+    return sizeAt(onlyTexts.valuesIn(rows).positions, onlyTexts.codes, onlyTexts.terms!.lengths);
   }
 
   #lengthsOf(rows: Rows): Int32Array {
@@ -95,14 +91,30 @@ export class NamedValues {
         const touched = newTextSet(rowCount);
         for (const column of columns) addCounts(spare, touched, column);
         const rows = textsInSet(touched);
-        const counts = new Float64Array(rows.length);
-        for (let at = 0; at < rows.length; at++) {
-          counts[at] = spare[rows[at]!]!;
-          spare[rows[at]!] = 0;
-        }
-        return [term, { texts: rows, counts }];
+        return [term, { texts: rows, counts: takeSums(spare, rows) }];
       });
   }
+}
+
+function sizeAt(positions: Int32Array, codes: Vector['codes'], lengths: Uint8Array | Int32Array) {
+  let records = 0;
+  let length = 0;
+  for (let at = 0; at < positions.length; at++) {
+    const own = lengths[codes === undefined ? positions[at]! : codes[positions[at]!]!]!;
+    records += Number(own > 0);
+    length += own;
+  }
+  return { records, length };
+}
+
+/** Leaves 0 in their place. */
+function takeSums(sums: Float64Array, rows: Rows): Float64Array {
+  const taken = new Float64Array(rows.length);
+  for (let at = 0; at < rows.length; at++) {
+    taken[at] = sums[rows[at]!]!;
+    sums[rows[at]!] = 0;
+  }
+  return taken;
 }
 
 function addLengths(sums: Int32Array, owners: Int32Array, texts: Int32Array, lengths: Uint8Array | Int32Array): void {

@@ -419,11 +419,11 @@ export class Vector {
       const text = textsInSet(texts, size)[0]!;
       return intersection(rows, sorted.subarray(ends[text - 1] ?? 0, ends[text]));
     }
-    if (size > rows.length / 2) return undefined;
+    // A pass has to find the values of each row first, unless that has one.
+    const countMax = this.#isOneForEachRow ? rows.length / 2 : 2 * rows.length;
+    if (size > countMax) return undefined;
     const marked = newTextSet(this.#owner.rowCount);
-    return markInverted(texts, sorted, ends, marked, rows.length / 2)
-      ? intersection(rows, textsInSet(marked))
-      : undefined;
+    return markInverted(texts, sorted, ends, marked, countMax) ? intersection(rows, textsInSet(marked)) : undefined;
   }
 
   /** Sorting the rows by their codes costs about three passes over the column, so it waits until these were made. */
