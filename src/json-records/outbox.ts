@@ -1,16 +1,14 @@
 import { counted, HttpError } from '../base/index.ts';
 import { isRetriable, type KafkaClient, KafkaError, RefusedRecordsError, sendBatch } from '../client/index.ts';
-import { buildBatch, Compression, partitionForKey, RecordBatchBuilder } from '../protocol/index.ts';
+import { buildBatch, partitionForKey, RecordBatchBuilder } from '../protocol/index.ts';
 import type { OutgoingRecord } from './input-record.ts';
 import { NO_RULES, type TopicRules } from './topic-rules.ts';
-import { type Outcome, type SentRecord, sendValidRecords } from './valid-records.ts';
+import { type Outcome, type SentRecord, SHARED_RECORD_BYTES_MAX, sendValidRecords } from './valid-records.ts';
 
 /** Records without a key are sent to the next partition after this many. */
 const KEYLESS_RECORDS = 100;
-/** A batch is complete at this size, which is well below the default `max.message.bytes`. */
+/** A batch is usually complete at this size, which is well below the default `max.message.bytes`. */
 const BATCH_BYTES = 512 * 1024;
-/** Smaller batches gain too little from compression. */
-const COMPRESSED_BYTES_MIN = 4 * 1024;
 /** Upper bounds for what a record and a header take in a batch besides their bytes. */
 const RECORD_BYTES = 36;
 const HEADER_BYTES = 10;
@@ -21,6 +19,8 @@ interface Batch {
   readonly builder: RecordBatchBuilder;
   /** Of its records in the request. */
   readonly indexes: number[];
+  /** 0 for a batch that takes no second record. */
+  readonly bytesMax: number;
 }
 
 /** The records of a request, encoded as batches: as objects, short records would take many times their size. */
@@ -29,7 +29,10 @@ export class Outbox {
   mayHaveStored = false;
   /** Records that retention deletes as soon as they are stored. */
   expiredCount = 0;
+  /** Whether `sendValid` had to split a batch that was too large for the topic. */
+  hasSplit = false;
   readonly #rules: TopicRules;
+  readonly #batchBytes: number;
   readonly #topic: string;
   readonly #partitions: number;
   readonly #batches = new Map<number, Batch[]>();
@@ -41,8 +44,14 @@ export class Outbox {
   constructor(
     topic: string,
     partitions: number,
-    { first = Math.floor(Math.random() * partitions), rules = NO_RULES, expectedBytes = 0 } = {},
+    {
+      first = Math.floor(Math.random() * partitions),
+      rules = NO_RULES,
+      expectedBytes = 0,
+      batchBytes = BATCH_BYTES,
+    } = {},
   ) {
+    this.#batchBytes = Math.min(batchBytes, rules.batchBytesMax);
     this.#rules = rules;
     this.#expectedBytes = expectedBytes;
     this.#topic = topic;
@@ -68,8 +77,10 @@ export class Outbox {
     const chosen =
       partition ?? (key ? partitionForKey(key, count) : Math.floor(this.#keyless++ / KEYLESS_RECORDS) % count);
     const batches = this.#batches.get(chosen) ?? this.#batches.set(chosen, []).get(chosen)!;
-    const sizeBytes = (batches.at(-1)?.builder.sizeBytes ?? Number.POSITIVE_INFINITY) + bytes;
-    if (sizeBytes > Math.min(BATCH_BYTES, this.#rules.batchBytesMax)) batches.push(this.#newBatch());
+    const last = batches.at(-1);
+    if (bytes > SHARED_RECORD_BYTES_MAX) batches.push(this.#newBatch(0));
+    else if (last === undefined || last.builder.sizeBytes + bytes > last.bytesMax)
+      batches.push(this.#newBatch(this.#batchBytes));
     const { builder, indexes } = batches.at(-1)!;
     const before = builder.sizeBytes;
     builder.append(record);
@@ -77,14 +88,18 @@ export class Outbox {
     return builder.sizeBytes - before;
   }
 
-  #newBatch(): Batch {
-    const capacity = Math.min(
-      BATCH_BYTES,
-      this.#rules.batchBytesMax,
-      Math.ceil(this.#expectedBytes / this.#partitions),
-    );
+  /** The encoded records of one partition, cut off at `bytesMax`. Only before they are sent. */
+  sample(bytesMax: number): Buffer {
+    const [batches = []] = this.#batches.values();
+    const pieces = batches.map(({ builder }) => builder.encodedRecords);
+    const length = pieces.reduce((sum, piece) => sum + piece.length, 0);
+    return Buffer.concat(pieces, Math.min(length, bytesMax));
+  }
+
+  #newBatch(bytesMax: number): Batch {
+    const capacity = Math.min(bytesMax, Math.ceil(this.#expectedBytes / this.#partitions));
     this.#expectedBytes -= capacity;
-    return { builder: new RecordBatchBuilder({}, capacity), indexes: [] };
+    return { builder: new RecordBatchBuilder({}, capacity), indexes: [], bytesMax };
   }
 
   /** `bytes` is an upper bound for the record's size. */
@@ -149,15 +164,15 @@ export class Outbox {
     const outcomes = new Array<Outcome>(this.#count);
     const failed = new AbortController();
     const stop = AbortSignal.any([signal, failed.signal]);
+    const onTooLarge = (): void => {
+      this.hasSplit = true;
+    };
     await Promise.all(
       [...this.#batches].map(async ([partition, batches]) => {
         try {
           for (let batch = batches.shift(); batch !== undefined; batch = batches.shift()) {
-            const { sizeBytes } = batch.builder;
-            // A larger batch is one record, for which `max.message.bytes` keeps its meaning.
-            const isCompressed = sizeBytes >= COMPRESSED_BYTES_MIN && sizeBytes <= BATCH_BYTES;
-            const bytes = batch.builder.build(isCompressed ? Compression.Zstd : Compression.None);
-            const own = await sendValidRecords(kafka, { topic: this.#topic, partition }, bytes, stop);
+            const to = { topic: this.#topic, partition };
+            const own = await sendValidRecords(batch.builder, { kafka, to, signal: stop, onTooLarge });
             for (const [position, index] of batch.indexes.entries()) outcomes[index] = own[position]!;
           }
         } catch (error) {

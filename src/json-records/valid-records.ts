@@ -1,5 +1,5 @@
 import { type KafkaClient, KafkaError, RefusedRecordsError, sendBatch, type TopicPartition } from '../client/index.ts';
-import { batchHeader, buildBatch, ErrorCode, readRecords, UNCOMPRESSED_BYTES_MAX } from '../protocol/index.ts';
+import { Compression, ErrorCode, RecordBatchBuilder, readRecords, UNCOMPRESSED_BYTES_MAX } from '../protocol/index.ts';
 
 export interface SentRecord {
   readonly partition: number;
@@ -11,24 +11,37 @@ export type Outcome = SentRecord | KafkaError;
 
 const { INVALID_RECORD, INVALID_TIMESTAMP, MESSAGE_TOO_LARGE, RECORD_LIST_TOO_LARGE } = ErrorCode;
 
+/** Smaller batches gain too little from compression. */
+const COMPRESSED_BYTES_MIN = 4 * 1024;
+/** A larger record is sent alone and uncompressed, so that `max.message.bytes` keeps its meaning for it. */
+export const SHARED_RECORD_BYTES_MAX = 512 * 1024;
+
+export interface Sending {
+  readonly kafka: KafkaClient;
+  readonly to: TopicPartition;
+  readonly signal: AbortSignal;
+  /** Called if a batch of several records exceeds the limit of the topic. */
+  readonly onTooLarge: () => void;
+}
+
 /**
- * Stores those records of a batch that the broker accepts, in their order. Throws if a failure is not due to the records.
+ * Compresses a batch, and stores those records that the broker accepts, in their order. Throws if a failure is not due to the records.
  * A broker refuses a batch as a whole and need not name every bad record, so the rest is sent again in two halves.
  */
-export async function sendValidRecords(
-  kafka: KafkaClient,
-  to: TopicPartition,
-  batch: Buffer,
-  signal: AbortSignal,
-): Promise<Outcome[]> {
+export async function sendValidRecords(builder: RecordBatchBuilder, sending: Sending): Promise<Outcome[]> {
+  const { kafka, to, signal } = sending;
   signal.throwIfAborted();
-  const outcomes = new Array<Outcome>(batchHeader.recordsCount(batch, 0));
+  const { sizeBytes, recordsCount: count } = builder;
+  const isCompressed = sizeBytes >= COMPRESSED_BYTES_MIN && (count > 1 || sizeBytes <= SHARED_RECORD_BYTES_MAX);
+  const batch = builder.build(isCompressed ? Compression.Zstd : Compression.None, true);
+  const outcomes = new Array<Outcome>(count);
   const result = await sendBatch(kafka, to, batch).catch(refusalOfRecords);
   if (typeof result === 'number') {
     for (let at = 0; at < outcomes.length; at++) outcomes[at] = { partition: to.partition, offset: result + at };
     return outcomes;
   }
   if (outcomes.length === 1) return [result];
+  if (result.is(MESSAGE_TOO_LARGE, RECORD_LIST_TOO_LARGE)) sending.onTooLarge();
   if (result instanceof RefusedRecordsError)
     for (const [at, reason] of result.faults) outcomes[at] = new KafkaError(result.code, reason);
   const records = readRecords(batch, 0, { uncompressedBytesMax: UNCOMPRESSED_BYTES_MAX });
@@ -36,7 +49,9 @@ export async function sendValidRecords(
   const middle = Math.ceil(open.length / 2);
   for (const half of [open.slice(0, middle), open.slice(middle)]) {
     if (half.length === 0) continue;
-    const own = await sendValidRecords(kafka, to, buildBatch(half.map((at) => records[at]!)), signal);
+    const smaller = new RecordBatchBuilder({});
+    for (const at of half) smaller.append(records[at]!);
+    const own = await sendValidRecords(smaller, sending);
     for (const [position, at] of half.entries()) outcomes[at] = own[position]!;
   }
   return outcomes;

@@ -62,6 +62,11 @@ export class RecordBatchBuilder {
     return this.#position;
   }
 
+  /** The records so far, before compression. Valid until the next one is added. */
+  get encodedRecords(): Buffer {
+    return this.#buffer.subarray(header.HEADER_BYTES, this.#position);
+  }
+
   /** Adds a record and copies its bytes. */
   append(record: RecordInput): void {
     const timestamp = record.timestamp ?? -1;
@@ -97,11 +102,11 @@ export class RecordBatchBuilder {
   }
 
   /** Returns the finished batch in a buffer of its own. The builder cannot be used afterwards. */
-  build(compression = this.#options.compression ?? header.Compression.None): Buffer {
+  build(compression = this.#options.compression ?? header.Compression.None, isText = false): Buffer {
     const options = this.#options;
     let batch = this.#buffer.subarray(0, this.#position);
     if (compression !== header.Compression.None) {
-      const records = compress(compression, batch.subarray(header.HEADER_BYTES));
+      const records = compress(compression, this.encodedRecords, isText);
       batch = Buffer.allocUnsafeSlow(header.HEADER_BYTES + records.length);
       records.copy(batch, header.HEADER_BYTES);
     }

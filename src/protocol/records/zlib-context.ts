@@ -20,14 +20,31 @@ interface Stream extends zlib.Zlib {
   readonly _writeState?: Uint32Array;
 }
 
-const { Z_FINISH, Z_NO_FLUSH, ZSTD_e_continue, ZSTD_e_end } = zlib.constants;
+const { Z_FINISH, Z_NO_FLUSH, ZSTD_c_minMatch, ZSTD_c_windowLog, ZSTD_e_continue, ZSTD_e_end } = zlib.constants;
+
+const ZSTD = {
+  create: 'createZstdCompress',
+  sync: 'zstdCompressSync',
+  more: ZSTD_e_continue,
+  last: ZSTD_e_end,
+} as const;
+const GZIP = { more: Z_NO_FLUSH, last: Z_FINISH, resets: true, options: {} } as const;
 
 /** `more` and `last` are flush modes. zstd is ready after each whole frame, and its reset would allocate a new context. */
 const MODES = {
-  gzip: { create: 'createGzip', more: Z_NO_FLUSH, last: Z_FINISH, resets: true },
-  gunzip: { create: 'createGunzip', more: Z_NO_FLUSH, last: Z_FINISH, resets: true },
-  zstdCompress: { create: 'createZstdCompress', more: ZSTD_e_continue, last: ZSTD_e_end, resets: false },
-  zstdDecompress: { create: 'createZstdDecompress', more: ZSTD_e_continue, last: ZSTD_e_continue, resets: false },
+  gzip: { create: 'createGzip', sync: 'gzipSync', ...GZIP },
+  gunzip: { create: 'createGunzip', sync: 'gunzipSync', ...GZIP },
+  zstdCompress: { ...ZSTD, resets: false, options: {} },
+  // In text with ids, short matches are chance, and cost more than their digits.
+  zstdCompressText: { ...ZSTD, resets: false, options: { params: { [ZSTD_c_minMatch]: 7, [ZSTD_c_windowLog]: 22 } } },
+  zstdDecompress: {
+    create: 'createZstdDecompress',
+    sync: 'zstdDecompressSync',
+    more: ZSTD_e_continue,
+    last: ZSTD_e_continue,
+    resets: false,
+    options: {},
+  },
 } as const;
 
 type Mode = keyof typeof MODES;
@@ -58,7 +75,7 @@ export class ZlibContext {
 
   private constructor(mode: Mode) {
     this.#mode = mode;
-    this.#stream = zlib[MODES[mode].create]();
+    this.#stream = zlib[MODES[mode].create](MODES[mode].options);
     const { _handle: handle, _writeState: state } = this.#stream;
     if (typeof handle?.writeSync !== 'function' || state?.length !== 2) return;
     this.#handle = handle;
@@ -72,7 +89,8 @@ export class ZlibContext {
     // In Node.js 26, a zstd context that has ended a frame writes nothing for an empty one.
     if (this.#handle === undefined || !this.#hasInput) {
       if (piece.length > 0) this.#pieces.push(piece);
-      if (isLast) output.append(zlib[`${this.#mode}Sync`](Buffer.concat(this.#pieces.splice(0))));
+      if (isLast)
+        output.append(zlib[MODES[this.#mode].sync](Buffer.concat(this.#pieces.splice(0)), MODES[this.#mode].options));
     } else {
       // Enough for any input. A second call could not tell whether the frame has ended, and would begin another.
       const room = piece.length + (piece.length >>> 3) + HELD_BYTES_MAX;
@@ -86,7 +104,7 @@ export class ZlibContext {
     let isReusable = false;
     try {
       if (this.#handle === undefined) {
-        output.append(zlib[`${this.#mode}Sync`](input, { maxOutputLength: Math.max(1, output.room) }));
+        output.append(zlib[MODES[this.#mode].sync](input, { maxOutputLength: Math.max(1, output.room) }));
         yield 0;
       }
       for (let at = 0, hasMore = this.#handle !== undefined; hasMore;) {

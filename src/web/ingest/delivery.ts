@@ -12,6 +12,7 @@ import { ConfigSource } from '../../config/index.ts';
 import { Outbox, type SentRecord } from '../../json-records/index.ts';
 import { ErrorCode, type RecordInput } from '../../protocol/index.ts';
 import { disconnectSignal, type WebServices } from '../api/index.ts';
+import { type BatchSizes, sharedBatchSizes } from './batch-sizes.ts';
 import { RecordTimes } from './record-times.ts';
 import { sharedSetups } from './setup/setup-store.ts';
 import { templatesOf } from './setup/topic-templates.ts';
@@ -31,7 +32,10 @@ export class Delivery {
   readonly times: RecordTimes;
   readonly #reply: FastifyReply;
   readonly #outbox: Outbox;
+  readonly #sizes: BatchSizes;
+  readonly #partitions: number;
   #count = 0;
+  #bytes = 0;
 
   private constructor(
     reply: FastifyReply,
@@ -43,7 +47,9 @@ export class Delivery {
     this.times = times;
     this.topic = topic;
     this.#reply = reply;
-    this.#outbox = new Outbox(topic, partitions, { expectedBytes });
+    this.#partitions = partitions;
+    this.#sizes = reply.request.services.host.shared.get(sharedBatchSizes);
+    this.#outbox = new Outbox(topic, partitions, { expectedBytes, batchBytes: this.#sizes.of(topic) });
   }
 
   /** Creates the topic if it is missing. Throws as `finalRefusal` does, or that refusal. */
@@ -61,19 +67,25 @@ export class Delivery {
 
   /** Copies the record, and returns its position in the result of `send`. */
   add({ key, value, headers, timestamp }: RecordInput): number {
-    this.#outbox.add({ key, value, headers, timestamp, partition: undefined }, '');
+    this.#bytes += this.#outbox.add({ key, value, headers, timestamp, partition: undefined }, '');
     return this.#count++;
   }
 
   /** Resolves when each record is committed or refused for good. Throws as `open` does. */
-  send(): Promise<(SentRecord | KafkaError)[]> {
+  async send(): Promise<(SentRecord | KafkaError)[]> {
     const { services, keepMemory } = this.#reply.request;
-    return keepMemory(this.#outbox.sendValid(services.kafka, disconnectSignal(this.#reply))).catch((error: unknown) => {
-      if (error instanceof KafkaError && error.is(TOPIC_AUTHORIZATION_FAILED)) throw forbidden('Write', this.topic);
-      // The next request creates the topic again.
-      if (error instanceof KafkaError && error.is(UNKNOWN_TOPIC_OR_PARTITION)) throw unavailable(error);
-      return fail(error);
-    });
+    const outbox = this.#outbox;
+    this.#sizes.note(this.topic, this.#bytes / this.#partitions, (bytesMax) => outbox.sample(bytesMax));
+    const outcomes = await keepMemory(outbox.sendValid(services.kafka, disconnectSignal(this.#reply))).catch(
+      (error: unknown) => {
+        if (error instanceof KafkaError && error.is(TOPIC_AUTHORIZATION_FAILED)) throw forbidden('Write', this.topic);
+        // The next request creates the topic again.
+        if (error instanceof KafkaError && error.is(UNKNOWN_TOPIC_OR_PARTITION)) throw unavailable(error);
+        return fail(error);
+      },
+    );
+    if (outbox.hasSplit) this.#sizes.keepSmall(this.topic);
+    return outcomes;
   }
 }
 

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { hash } from 'node:crypto';
 import { after, suite, test } from 'node:test';
 import { constants, gzipSync, zstdCompressSync } from 'node:zlib';
 import { createTopics, deleteTopics, describeSettings, Fetcher, ResourceType } from '../../../src/client/index.ts';
@@ -62,6 +63,32 @@ suite('_bulk', () => {
         [...many, '{}'],
       ],
     );
+  });
+
+  test('makes large batches only where they save space, and not after a topic has refused one', async () => {
+    const { kafka } = web.services;
+    const ids = (seed: number) => [1, 2, 3, 4].map((at) => hash('sha256', `${seed} ${at}`)).join(' ');
+    const lineOf = (pod: number) => JSON.stringify({ pod: ids(pod), message: 'the same words '.repeat(50) });
+    const settings = [['compression.type', 'uncompressed']] as const;
+    await createTopics(kafka, [{ name: 'plain-pods', partitions: 1, replicationFactor: 1, settings }]);
+    const batchCounts = async (topic: string, pods: number): Promise<number[]> => {
+      const many = Array.from({ length: 1_500 }, (_, at) => lineOf(at % pods));
+      const counts: number[] = [];
+      for (let offset = 0; counts.length < 3; offset += many.length) {
+        await bulk(`/${topic}/_bulk`, lines(...many.flatMap((line) => [INDEX, line])));
+        const { bytes } = await new Fetcher(kafka).read(
+          { topic, partition: 0, offset },
+          { maxBytes: 1e7, maxWaitMs: 0 },
+        );
+        counts.push([...iterateBatches(bytes)].length);
+      }
+      assert.deepEqual(await valuesIn(web, topic), [...many, ...many, ...many]);
+      return counts;
+    };
+    assert.deepEqual(await batchCounts('few-pods', 3), [13, 13, 13]);
+    assert.deepEqual(await batchCounts('many-pods', 300), [13, 1, 1]);
+    assert.deepEqual(await batchCounts('no-pods', 1_500), [13, 13, 13]);
+    assert.deepEqual(await batchCounts('plain-pods', 300), [13, 2, 13]);
   });
 
   test('returns its documents in _source as they were sent, and other records in their form', async () => {
