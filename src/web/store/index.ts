@@ -25,7 +25,7 @@ export { type LogPiece, type LogSource, logRecords, ownNetwork } from './followe
 export type { HostMethods } from './follower/messages.ts';
 export { findMarks, knownIds } from './marks/marker.ts';
 export type { DocumentId, Marks, MarksKind } from './marks/messages.ts';
-export { hasAllOffsets, NO_OFFSETS, offsetTest } from './marks/offset-set.ts';
+export { hasAllOffsets, NO_OFFSETS, offsetBits, offsetTest } from './marks/offset-set.ts';
 export { type FileFilling, fillFile } from './objects/fill-file.ts';
 export type { ReadFailure } from './objects/object-access.ts';
 export {

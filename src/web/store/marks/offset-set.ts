@@ -49,6 +49,19 @@ export function offsetTest(set: OffsetSet): (offset: number) => boolean {
   };
 }
 
+/** A plain bitmap of `count` offsets from `from` on. */
+export function offsetBits(set: OffsetSet, from: number, count: number): Int32Array {
+  const bits = new Int32Array((count + 31) >> 5);
+  const [first, shift] = [Math.floor(from / 32), from % 32];
+  for (let at = 0, low = wordOf(set, first); at < bits.length; at++) {
+    const high = wordOf(set, first + at + 1);
+    // In two steps, because a shift by 32 is one by 0.
+    bits[at] = (low >>> shift) | ((high << 1) << (31 - shift));
+    low = high;
+  }
+  return bits;
+}
+
 export function hasAllOffsets(set: OffsetSet, from: number, to: number): boolean {
   const { spans } = set;
   for (let next = from; next < to;) {
