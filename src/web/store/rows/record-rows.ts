@@ -23,6 +23,7 @@ export class RecordRows extends RowBuilder implements Rows {
   readonly #partition: number;
   readonly #json = new JsonRows(this, 'value');
   #isIrregular = false;
+  #lastHeaders = convertedHeaders([]);
 
   constructor(partition: number) {
     super();
@@ -58,8 +59,9 @@ export class RecordRows extends RowBuilder implements Rows {
     if (this.#isIrregular) this.set('_is_irregular', true);
     this.#isIrregular = false;
     if (record.headers.length > 0) {
-      this.set('_headers', headersJson(record.headers));
-      this.set('headers', headersOf(record.headers));
+      if (!areSame(record.headers, this.#lastHeaders.given)) this.#lastHeaders = convertedHeaders(record.headers);
+      this.set('_headers', this.#lastHeaders.json);
+      this.set('headers', this.#lastHeaders.named);
     }
     this.endRow();
   }
@@ -79,4 +81,22 @@ export class RecordRows extends RowBuilder implements Rows {
       this.set(side, value);
     }
   }
+}
+
+type Headers = KafkaRecord['headers'];
+
+/** All lines of a shipper have the same headers. `given` is a copy, since the bytes of a batch are used again. */
+function convertedHeaders(headers: Headers) {
+  const given: Headers = headers.map(({ key, value }) => ({ key, value: value && Buffer.from(value) }));
+  return { given, json: headersJson(headers), named: headersOf(headers) };
+}
+
+function areSame(a: Headers, b: Headers): boolean {
+  return (
+    a.length === b.length &&
+    a.every(({ key, value }, at) => {
+      const other = b[at]!;
+      return key === other.key && (value === null ? other.value === null : other.value?.equals(value) === true);
+    })
+  );
 }
