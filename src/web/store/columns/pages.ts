@@ -76,10 +76,11 @@ export function encodeChunk(kind: Kind, data: ColumnData, depth: number, at: num
   const count = data.codes?.length ?? values.length;
   const deltas = dictionary === undefined ? deltasOf(type, values, numbers) : undefined;
   const width = 8 * (dictionary?.codes.BYTES_PER_ELEMENT ?? 2);
-  // Searches read numbers and codes in place, which is several times faster than to decompress them.
+  // Searches read numbers in place. Codes and booleans shrink to a third, and those of a common value to nothing.
   const isSmall =
     definitions.length <= SMALL_ENTRIES && plain(type, dictionary?.values ?? values).length <= SMALL_BYTES;
-  const isCompressed = !isSmall && (count < definitions.length || (type === 'BYTE_ARRAY' && width > 8));
+  const isCompressed =
+    !isSmall && (count < definitions.length || type === 'BYTE_ARRAY' || type === 'BOOLEAN' || dictionary !== undefined);
   const pieces: Uint8Array[] = [];
   let [length, uncompressedLength] = [0, 0];
   const compressed = (content: Buffer, level = FAST): Buffer =>

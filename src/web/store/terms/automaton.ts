@@ -1,6 +1,6 @@
 // Turns a pattern into a deterministic automaton over UTF-8, whose states are made when a term first reaches them.
 import { LRUCache } from 'lru-cache';
-import { ALPHABET_BITS } from './format.ts';
+import { ALPHABET_BITS, ID_LETTERS_MAX } from './format.ts';
 import { bitCount } from './text-sets.ts';
 
 /** A set of terms, as a machine that reads one code point after the other. */
@@ -24,7 +24,7 @@ const UNDECIDED = 2;
 export const START = 3;
 const STATES_MAX = 4_096;
 /** Limits of the search for a term of an alphabet, which must cost less than to read the blocks. */
-const [SEARCHED_STATES_MAX, SEARCHES_MAX, LETTERS_MAX] = [256, 1_024, 14];
+const [SEARCHED_STATES_MAX, SEARCHES_MAX] = [256, 1_024];
 const ASCII = Array.from({ length: 128 }, (_, byte) => byte);
 /** The estimated memory of a state, with its row of the table and what its pattern keeps. */
 const STATE_BYTES = 2_048;
@@ -91,8 +91,8 @@ export class Automaton {
   /** False if no bytes of this alphabet lead from the state to an accepted term. */
   mayAcceptWithin(alphabet: number, from = START): boolean {
     if (from === DEAD) return false;
-    // Blocks of words each have another alphabet, with most of the letters. Those of ids have a few small ones.
-    if (alphabet >= ALPHABET_BITS[0x80]! || bitCount(alphabet) > LETTERS_MAX) return true;
+    // Blocks of words each have another alphabet.
+    if (alphabet >= ALPHABET_BITS[0x80]! || bitCount(alphabet) > ID_LETTERS_MAX) return true;
     const known = this.#reaches.get(alphabet)?.get(from);
     if (known !== undefined || this.#searches === SEARCHES_MAX) return known ?? true;
     this.#searches++;

@@ -33,6 +33,10 @@ export const HAS_OVERFLOW = 2;
 export const OVERFLOW = 255;
 
 export const BLOCK_ENTRY_BYTES = 12;
+/** Beside the alphabet of a block that is compressed with zstd. Its checksum is that of the stored bytes. */
+export const IS_COMPRESSED = 1 << 29;
+/** Blocks of words have most of the letters. Those of ids and numbers have an alphabet of at most this many bits. */
+export const ID_LETTERS_MAX = 14;
 
 /**
  * By byte: its bit in an *alphabet*, the set of the bytes in some terms. Each small letter has a bit, the digits share

@@ -1,4 +1,5 @@
 import { crc32c } from '@node-rs/crc32';
+import { Compression, compress } from '../../../protocol/index.ts';
 import { type Analyzer, isMarkCode, stemOf } from '../../values/index.ts';
 import { TextTable } from '../columns/text-table.ts';
 import { grown, Texts } from '../columns/texts.ts';
@@ -13,16 +14,21 @@ import {
   HAS_POSITIONS,
   HEX,
   HEX_DIGITS,
+  ID_LETTERS_MAX,
+  IS_COMPRESSED,
   isBitmap,
   OVERFLOW,
   SAME_LENGTH,
   SAME_PLACE,
 } from './format.ts';
 import { sortedTexts } from './sorting.ts';
+import { bitCount } from './text-sets.ts';
 import { Tokenizer } from './tokenizer.ts';
 
 /** A block ends when it has this size. A look-up reads one block. */
 const BLOCK_BYTES = 2_048;
+/** A compressed block must save this share. */
+const SAVING_MIN = 0.05;
 /** By byte: its value as a hexadecimal digit, or -1. */
 const NIBBLES = new Int8Array(256).map((_, byte) => HEX_DIGITS.indexOf(byte));
 
@@ -273,9 +279,21 @@ class BlockWriter {
     this.#bytes[this.#at++] = left;
   }
 
+  /** Patterns walk through the short blocks of words, so these stay as they are. */
+  #compressBlock(): boolean {
+    const block = this.#bytes.subarray(this.#blockAt, this.#at);
+    const hasIds = block.length >= BLOCK_BYTES / 2 && bitCount(this.#alphabet) <= ID_LETTERS_MAX;
+    if (block.length < 2 * BLOCK_BYTES && !hasIds) return false;
+    const stored = compress(Compression.Zstd, block);
+    if (stored.length > (1 - SAVING_MIN) * block.length) return false;
+    this.#at = this.#blockAt + stored.copy(block);
+    return true;
+  }
+
   #endBlock(): void {
     if (this.#at === this.#blockAt) return;
-    this.#blocks.push(this.#at, crc32c(this.#bytes.subarray(this.#blockAt, this.#at)), this.#alphabet);
+    const flags = this.#compressBlock() ? IS_COMPRESSED : 0;
+    this.#blocks.push(this.#at, crc32c(this.#bytes.subarray(this.#blockAt, this.#at)), this.#alphabet | flags);
     this.#alphabet = 0;
     this.#blockAt = this.#at;
     this.#position = -1;

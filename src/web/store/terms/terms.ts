@@ -1,11 +1,12 @@
 import { crc32c } from '@node-rs/crc32';
+import { Compression, decompress } from '../../../protocol/index.ts';
 import { aligned } from '../columns/levels.ts';
 import type { Chunk } from '../columns/pages.ts';
 import { Texts } from '../columns/texts.ts';
 import type { PartFile } from '../parts/part-file.ts';
 import { type TermPattern, withAutomaton } from './automaton.ts';
 import { BlockCursor, type TermVisitor } from './block.ts';
-import { BLOCK_ENTRY_BYTES, filterBits, filterCell, filterHash } from './format.ts';
+import { BLOCK_ENTRY_BYTES, filterBits, filterCell, filterHash, IS_COMPRESSED } from './format.ts';
 import { NO_FREQUENCIES, phraseIn, type Slot } from './phrases.ts';
 import type { Frequencies, Postings } from './postings.ts';
 import { compareBytes } from './sorting.ts';
@@ -58,7 +59,7 @@ export class Terms {
     this.#firstTerms = new Texts(this.#index.subarray(firstsAt), terms!.blocks);
     this.#blocksAt = terms!.at + terms!.length;
     this.textCount = dictionary?.[0] ?? values;
-    owner.reserve(this.#index.length + 4 * terms!.blocks + (terms!.blocks === 1 ? this.#startOf(1) : 0));
+    owner.reserve(this.#index.length + 4 * terms!.blocks);
   }
 
   /** The number of words of each text, without marks and stop words. */
@@ -113,7 +114,7 @@ export class Terms {
     const firsts = this.#firstTerms;
     withAutomaton(wanted, (automaton) => {
       const mayAccept = (block: number): boolean => {
-        const alphabet = this.#index.readInt32LE(BLOCK_ENTRY_BYTES * block + 8);
+        const alphabet = this.#flagsOf(block) & ~IS_COMPRESSED;
         if (!automaton.mayAcceptWithin(alphabet)) return false;
         return (
           block + 1 === firsts.length ||
@@ -175,7 +176,7 @@ export class Terms {
       for (let number = from; number < to; number++) {
         const block = piece.subarray(this.#startOf(number) - start, this.#startOf(number + 1) - start);
         // Reading it by itself reports the damage.
-        yield crc32c(block) === this.#crcOf(number) ? block : this.#block(number);
+        yield crc32c(block) === this.#crcOf(number) ? this.#contentOf(number, block) : this.#block(number);
       }
     }
   }
@@ -186,6 +187,16 @@ export class Terms {
 
   #crcOf(block: number): number {
     return this.#index.readUInt32LE(BLOCK_ENTRY_BYTES * block + 4);
+  }
+
+  /** Its alphabet, and IS_COMPRESSED. */
+  #flagsOf(block: number): number {
+    return this.#index.readInt32LE(BLOCK_ENTRY_BYTES * block + 8);
+  }
+
+  #contentOf(block: number, stored: Buffer): Buffer {
+    if ((this.#flagsOf(block) & IS_COMPRESSED) === 0) return stored;
+    return decompress(Compression.Zstd, stored, Number.POSITIVE_INFINITY);
   }
 
   /** Most parts lack a rare term, and need not be read for it. */
@@ -199,8 +210,11 @@ export class Terms {
   #block(number: number): Buffer {
     if (this.#onlyBlock !== undefined) return this.#onlyBlock;
     const [from, to] = [this.#startOf(number), this.#startOf(number + 1)];
-    const block = this.#owner.read({ at: this.#blocksAt + from, length: to - from, crc: this.#crcOf(number) });
-    if (this.#firstTerms.length === 1) this.#onlyBlock = block;
+    const stored = this.#owner.read({ at: this.#blocksAt + from, length: to - from, crc: this.#crcOf(number) });
+    const block = this.#contentOf(number, stored);
+    if (this.#firstTerms.length > 1) return block;
+    this.#onlyBlock = block;
+    this.#owner.reserve(block.length);
     return block;
   }
 }
