@@ -75,7 +75,13 @@ function withOwnBytes(message: Message): Message {
   if (message.type === MessageType.Snapshot)
     return { ...message, snapshot: { ...message.snapshot, data: Buffer.from(message.snapshot.data) } };
   if (message.type !== MessageType.Append) return message;
-  return { ...message, entries: message.entries.map((entry) => ({ ...entry, data: Buffer.from(entry.data) })) };
+  const entries = message.entries.map(({ index, term, kind, data }) => ({
+    index,
+    term,
+    kind,
+    data: Buffer.from(data),
+  }));
+  return { ...message, entries };
 }
 
 function payloadBytes(message: Message): number {
