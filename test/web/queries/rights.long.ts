@@ -105,7 +105,7 @@ describe('saved queries on a cluster with ACLs', () => {
     await admin!.until('still', ({ state }) => state === 'ok');
     await admin!.save('moved', '--topics', 'logs-a', ...FIRES);
     await admin!.run(['topic', 'delete', 'logs-secret']);
-    await admin!.until('still', ({ state }) => state === 'firing');
+    await admin!.until('still', ({ error }) => error?.includes('records of logs-secret') === true);
     await bob!.until('moved', ({ groups }) => groups.length > 0);
     assert.doesNotMatch(await bob!.run(['query', 'list', '--json']), /classified/);
     await acl('add', 'bob', 'Read', '_alerts');
