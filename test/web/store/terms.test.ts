@@ -67,7 +67,7 @@ function indexOf(strings: readonly string[], analyzer = ANALYZERS[0]!) {
   const bytes = Buffer.concat([index, blocks]);
   const chunk = {
     values: texts.length,
-    terms: { at: 0, length: index.length, crc: crc32c(index), blocks: blockCount, filterCells },
+    terms: { at: 0, length: index.length, crc: crc32c(index), blocksAt: index.length, blocks: blockCount, filterCells },
   };
   const counts = { readBytes: 0 };
   const terms = new Terms(chunk as Chunk, {

@@ -36,8 +36,13 @@ export interface Chunk extends Section, Digits {
   /** Only for numbers, and only if all are finite. */
   readonly min?: number;
   readonly max?: number;
-  /** The index of its terms, whose blocks follow it. Strings that searches can ask for have one, unless all are dates. */
-  readonly terms?: Section & { readonly blocks: number; readonly filterCells: number; readonly hasDates?: true };
+  /** The index of its terms, and the place of their blocks. Strings that searches can ask for have one, unless all are dates. */
+  readonly terms?: Section & {
+    readonly blocksAt: number;
+    readonly blocks: number;
+    readonly filterCells: number;
+    readonly hasDates?: true;
+  };
   /** With `terms`: the number of words of each text, or that of all. */
   readonly lengths?: Section | number;
   /**

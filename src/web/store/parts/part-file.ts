@@ -11,7 +11,7 @@ import { ObjectBytes } from '../objects/object-bytes.ts';
 
 export const MAGIC = 'PAR1';
 /** Raise this when columns or terms change. Parts of another format are built again. */
-export const FORMAT = 15;
+export const FORMAT = 16;
 /** The magic number, the length and checksum of the description, and the checksum of Parquet's footer. */
 export const HEAD_BYTES = 16;
 /** Maximum size of the descriptions that a thread keeps. */

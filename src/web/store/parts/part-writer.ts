@@ -27,6 +27,8 @@ type SchemaElement = Metadata['schema'][number];
 const DRAFT_SUFFIX = '.draft';
 /** A replica writes its own revision into a copy, whose columns have to stay where they are. */
 const REVISION_ROOM = 24;
+/** A block of terms up to this size may lie between the indexes. */
+const BESIDE_BYTES_MAX = 4_096;
 /** The top-level fields whose strings have terms. */
 const SEARCHED: readonly Path[number][] = ['key', 'value', 'headers', '_key_word', REST];
 
@@ -96,12 +98,18 @@ class Layout {
   readonly #analyzer: Analyzer;
   readonly #schema: SchemaElement[] = [{ name: 'record', num_children: 0 }];
   readonly #chunks: { readonly names: string[]; readonly chunk: Chunk }[] = [];
+  /** The indexes of terms lie together, so that a search in all fields takes one request to an object store. */
+  readonly #indexes = new Map<{ at: number; blocksAt: number }, readonly [index: Uint8Array, block?: Uint8Array]>();
   #bytes = 0;
 
   constructor(rows: Rows, analyzer: Analyzer) {
     this.#analyzer = analyzer;
     this.#rows = rows;
     const shape = this.#field(rows.shape, [], { element: this.#schema[0]!, names: [] });
+    for (const [terms, [index, block]] of this.#indexes) {
+      terms.at = this.#section(index).at;
+      if (block !== undefined) terms.blocksAt = this.#section(block).at;
+    }
     this.result = { shape, dataBytes: this.#bytes };
   }
 
@@ -158,9 +166,20 @@ class Layout {
     for (const { length } of pieces) this.#bytes += length;
     if (!hasTerms) return chunk;
     const { index, blocks, blockCount, filterCells, lengths, hasDates } = encodeTerms(values as Texts, this.#analyzer);
-    const terms = { ...this.#section(index), blocks: blockCount, filterCells, ...(hasDates && { hasDates }) };
-    this.pieces.push(blocks);
-    this.#bytes += blocks.length;
+    const terms = {
+      ...sectionOf(index, 0),
+      blocksAt: this.#bytes,
+      blocks: blockCount,
+      filterCells,
+      ...(hasDates && { hasDates }),
+    };
+    // A single block has no Bloom filter, so each search reads it.
+    const isBeside = blockCount === 1 && blocks.length <= BESIDE_BYTES_MAX;
+    this.#indexes.set(terms, isBeside ? [index, blocks] : [index]);
+    if (!isBeside) {
+      this.pieces.push(blocks);
+      this.#bytes += blocks.length;
+    }
     const [first = 0] = lengths;
     const areEqual = lengths.every((each) => each === first);
     return { ...chunk, terms, lengths: areEqual ? first : this.#section(new Uint8Array(lengths.buffer)) };

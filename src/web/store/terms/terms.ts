@@ -57,7 +57,7 @@ export class Terms {
     const firstsAt = BLOCK_ENTRY_BYTES * terms!.blocks + 4 * terms!.filterCells;
     this.#filter = this.#index.subarray(BLOCK_ENTRY_BYTES * terms!.blocks, firstsAt);
     this.#firstTerms = new Texts(this.#index.subarray(firstsAt), terms!.blocks);
-    this.#blocksAt = terms!.at + terms!.length;
+    this.#blocksAt = terms!.blocksAt;
     this.textCount = dictionary?.[0] ?? values;
     owner.reserve(this.#index.length + 4 * terms!.blocks);
   }
