@@ -20,7 +20,7 @@ import type { IndexCache } from './index-cache.ts';
 import type { RemoteReadMetrics } from './metrics.ts';
 import { ReadAhead } from './read-ahead.ts';
 import type { RequestQueue } from './request-queue.ts';
-import type { Chunk } from './segment-chunks.ts';
+import { type Chunk, type ChunkPlace, narrowed } from './segment-chunks.ts';
 import { segmentsIn } from './segment-search.ts';
 import type { RemoteReadSettings } from './settings.ts';
 import type { StorePresence } from './store-presence.ts';
@@ -29,6 +29,8 @@ import { findMaxTimestamp, findTimestamp, type SearchedObjects } from './timesta
 /** After a failure, reads at the same offset fail at once for this long: clients try again immediately. */
 const FAILURE_MS = 1_000;
 const FAILURES_MAX = 16;
+/** A read with this limit wants a single batch, as for the hit of a search. */
+const ONE_BATCH = 1;
 
 /** Caches and services that all remote logs of a node share. */
 export interface SharedReads {
@@ -71,10 +73,10 @@ export class RemoteLog implements RemoteSegments {
   }
 
   /** See RemoteSegments. */
-  prepare(offset: Offset): Promise<void> | undefined {
-    const missing = this.#missingAt(offset);
+  prepare(offset: Offset, bytesMax: number): Promise<void> | undefined {
+    const missing = this.#missingAt(offset, bytesMax);
     if (missing === undefined || this.#failureAt(offset) !== undefined) return undefined;
-    return this.#load(offset, missing);
+    return this.#load(offset, missing, bytesMax);
   }
 
   /** See RemoteSegments. */
@@ -112,7 +114,7 @@ export class RemoteLog implements RemoteSegments {
     let last: Chunk | undefined;
     let lastIndex: SegmentIndex | undefined;
     while (nextOffset < request.endOffset && nextOffset < localStartOffset) {
-      const place = this.#catalog.find(nextOffset);
+      const place = this.#find(nextOffset, request.bytesMax);
       const loaded = place === undefined || place === 'end' ? undefined : chunks.get(place.chunk);
       if (loaded === undefined && place !== 'end' && sizeBytes === 0) return nextOffset;
       if (place === 'end') {
@@ -167,7 +169,7 @@ export class RemoteLog implements RemoteSegments {
       for (let from = missing; ;) {
         const failure = this.#failureAt(offset);
         if (failure !== undefined) throw failure;
-        await Promise.race([this.#load(offset, from), patience.promise]);
+        await Promise.race([this.#load(offset, from, request.bytesMax), patience.promise]);
         const read = this.#take(request, localStartOffset);
         if (typeof read !== 'number') return read;
         from = read;
@@ -181,15 +183,27 @@ export class RemoteLog implements RemoteSegments {
     }
   }
 
-  /** The offset from which a read at `offset` needs something that is not in memory. */
-  #missingAt(offset: Offset): Offset | undefined {
+  #find(offset: Offset, bytesMax: number): ReturnType<Catalog['find']> {
     const place = this.#catalog.find(offset);
+    return place === undefined || place === 'end' ? place : this.#fitted(place, offset, bytesMax);
+  }
+
+  /** A single batch is not worth a whole chunk, unless that is in memory. */
+  #fitted(place: ChunkPlace, offset: Offset, bytesMax: number): ChunkPlace {
+    return bytesMax === ONE_BATCH && this.#shared.chunks.get(place.chunk) === undefined
+      ? narrowed(place, offset)
+      : place;
+  }
+
+  /** The offset from which a read at `offset` needs something that is not in memory. */
+  #missingAt(offset: Offset, bytesMax: number): Offset | undefined {
+    const place = this.#find(offset, bytesMax);
     if (place === 'end') return undefined;
     return place !== undefined && this.#shared.chunks.get(place.chunk) !== undefined ? undefined : offset;
   }
 
   /** Loads the chunk with the record at `from` for a read at `offset`, which fails if this does. Never rejects. */
-  async #load(offset: Offset, from: Offset): Promise<void> {
+  async #load(offset: Offset, from: Offset, bytesMax: number): Promise<void> {
     const { queue, chunks, clock, settings, failed, metrics } = this.#shared;
     const { waitingMax, waitMsMax } = settings();
     if (queue.size + chunks.waiting >= waitingMax) {
@@ -200,7 +214,7 @@ export class RemoteLog implements RemoteSegments {
     try {
       await this.#catalog.run(async () => {
         const place = await this.#catalog.load(from, true);
-        if (place !== 'end') await chunks.load(place.chunk);
+        if (place !== 'end') await chunks.load(this.#fitted(place, from, bytesMax).chunk);
       });
     } catch (error) {
       metrics.topic(this.#id.topic).errors++;

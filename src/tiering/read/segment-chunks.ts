@@ -44,6 +44,24 @@ export function wholeSegment(segment: RemoteSegment, epochs: Epochs): Chunk {
   return { objectKey: key, from: 0, to: recordsBytes, loadTo, firstOffset: baseOffset, nextOffset, epochs };
 }
 
+/** The batches of a chunk between the two points of the index around `offset`. A small segment is still loaded as a whole. */
+export function narrowed(place: ChunkPlace, offset: Offset): ChunkPlace {
+  const { chunk, index } = place;
+  if (chunk.loadTo > chunk.to) return place;
+  const point = placeOfOffset(index, offset);
+  const to = Math.min(index.positions[point + 1] ?? chunk.to, chunk.to);
+  const nextOffset = to < chunk.to ? index.offsets[point + 1]! : chunk.nextOffset;
+  const narrow = {
+    ...chunk,
+    from: index.positions[point]!,
+    to,
+    loadTo: to,
+    firstOffset: index.offsets[point]!,
+    nextOffset,
+  };
+  return { chunk: narrow, position: 0, index };
+}
+
 /** Divides a segment into chunks that begin at points of its index, always in the same way. */
 export class SegmentChunks {
   readonly segment: RemoteSegment;

@@ -21,7 +21,7 @@ async function readAll(
   endOffset: Offset,
 ): Promise<Buffer[]> {
   const found: Buffer[] = [];
-  const bytesMax = random.between(1, 400_000);
+  const bytesMax = Math.max(1, random.between(-100_000, 400_000));
   for (let next = offset; next < endOffset;) {
     try {
       if (random.below(2) === 0) await segments.prepare(next, bytesMax);

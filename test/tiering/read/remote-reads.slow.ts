@@ -36,7 +36,7 @@ async function stored(options: Partial<RemoteReadsOptions> & { all?: readonly Bu
   return { time, virtual, partition, open };
 }
 
-async function readOnce(segments: RemoteSegments, offset: Offset, bytesMax = 1): Promise<Offset> {
+async function readOnce(segments: RemoteSegments, offset: Offset, bytesMax = 2): Promise<Offset> {
   const read = await segments.read({ offset, endOffset: END, bytesMax, atLeastOneBatch: true }, END);
   const { nextOffset, sizeBytes, buffers } = read;
   assert.equal(
@@ -52,6 +52,23 @@ async function readUntil(segments: RemoteSegments, from: Offset, to: Offset, byt
 }
 
 describe('reads from an object store', () => {
+  it('load little more than the batch for a read of one byte, unless its chunk is in memory', async () => {
+    const { time, virtual, partition, open } = await stored();
+    await partition.add(40);
+    const { segments } = open();
+    const get = virtual.store.get.bind(virtual.store);
+    const sizes: number[] = [];
+    await time.run(readOnce(segments, 70));
+    virtual.store.get = (key, range, signal) => {
+      sizes.push(range!.to - range!.from);
+      return get(key, range, signal);
+    };
+    const ends = [];
+    for (const offset of [31, 6, 70]) ends.push(await time.run(readOnce(segments, offset, 1)));
+    assert.deepEqual(ends, [32, 8, 72]);
+    assert.ok(sizes.length === 2 && sizes.every((size) => size < 2.1 * BATCH_BYTES), `${sizes}`);
+  });
+
   it('load each part of a segment once, however many read it', async () => {
     const { time, virtual, partition, open } = await stored();
     await partition.add(40);
@@ -67,7 +84,7 @@ describe('reads from an object store', () => {
     await partition.add(24);
     const { segments } = open({ settings: () => ({ memoryBytesMax: 9 << 20, waitMsMax: 10_000 }) });
     const readAt = (offset: Offset) =>
-      time.run(Promise.resolve(segments.read({ offset, endOffset: END, bytesMax: 1, atLeastOneBatch: true }, END)));
+      time.run(Promise.resolve(segments.read({ offset, endOffset: END, bytesMax: 2, atLeastOneBatch: true }, END)));
     const held = await readAt(0);
     const before = Buffer.from(held.buffers[0]!);
     const memories = new Set<ArrayBufferLike>();
@@ -95,7 +112,7 @@ describe('reads from an object store', () => {
     await partition.add(40);
     const { reads } = open();
     const logs = Array.from({ length: 5 }, (_, at) =>
-      reads.open({ ...ID, partition: at }, () => partition.head).prepare(at * 10, 1),
+      reads.open({ ...ID, partition: at }, () => partition.head).prepare(at * 10, 2),
     );
     assert.ok(logs.every((loading) => loading instanceof Promise));
     await time.run(Promise.all(logs));
