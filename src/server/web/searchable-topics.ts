@@ -11,7 +11,7 @@ import {
   vectorSource,
 } from '../../config/index.ts';
 import { type LogManager, logKey } from '../../log/index.ts';
-import { type Metadata, ownerOf, type TopicImage } from '../../metadata/index.ts';
+import { type Metadata, ownerOf, RESTORING, type TopicImage } from '../../metadata/index.ts';
 import type { PartitionDirectory } from '../../replication/index.ts';
 import { hasIndexes, type SearchablePartition, type VectorTopic } from '../../web/api/index.ts';
 import type { Tiering } from '../node/tiering.ts';
@@ -84,6 +84,8 @@ export class SearchableTopics {
     const partition = this.#partitions.get(topic, index);
     if (partition === undefined || partition.status.failure !== undefined) return undefined;
     const { topicId, settings, status } = partition;
+    // The parts of a restored topic are in the object store, but may be used only once its log is complete.
+    if (settings.remoteSource === RESTORING) return undefined;
     const id = { topic, topicId, partition: index };
     const log = this.#logs.logs.get(logKey(id));
     if (log === undefined) return undefined;

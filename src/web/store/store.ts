@@ -25,6 +25,8 @@ const QUERIED_MS = 120_000;
 const MARKING_MS = 1_500;
 /** A query waits this long for the stubs of a new replica, since a scan of the object store takes far longer. */
 const [ADOPTION_MS, ADOPTION_CHECK_MS] = [10_000, 20];
+/** It does not wait if the index has this many times as many records as it lacks. */
+const LAG_RATIO = 100;
 /** The memory for tables of keys, on a node that has enough. */
 const MARKS_BYTES = 512 * 2 ** 20;
 
@@ -62,9 +64,10 @@ export class Store {
   #states: readonly PartitionState[] = [];
   readonly #indexer: StoreThread<object> | undefined;
   #timer: NodeJS.Timeout | undefined;
-  /** The query that starts the process must not scan for lack of the list. */
-  readonly #firstList = Promise.withResolvers<void>();
+  /** The latest question for all partitions. */
+  #listing = { startMs: Number.NEGATIVE_INFINITY, done: Promise.resolve() };
   #nextMarkingMs = 0;
+  #isPolling = false;
   #isClosed = false;
 
   constructor(host: WebHost, partRows = ROWS_MAX) {
@@ -78,11 +81,8 @@ export class Store {
       figures: this.budget.figures,
     };
     this.marksThread = this.newThread('web/store/marks/marks', marks);
-    this.#timer = setTimeout(() => void this.#poll(), 0).unref();
-    if (facts.dataDir === null) {
-      this.#firstList.resolve();
-      return;
-    }
+    this.#pollIn(0);
+    if (facts.dataDir === null) return;
     this.#setup = { facts, folder: indexFolder(facts.dataDir), partRows, figures: this.budget.figures };
     this.#indexer = this.newThread('web/store/follower/indexer', this.#setup, {
       leaderParts: (which) => host.ownNode.ask('leaderParts', which),
@@ -129,38 +129,59 @@ export class Store {
    * compacted before it began. The caller checks that its user may read the topic.
    */
   async partitionsOf(topic: string, topicId?: string, isQuery = true): Promise<readonly StoredPartition[]> {
-    await this.#firstList.promise;
+    await this.#listed();
     const id = topicId ?? this.#partitions.find((each) => each.topic === topic)?.topicId;
     return id === undefined ? [] : this.partitionsOfAll(new Map([[id, topic]]), isQuery);
   }
 
   /** As `partitionsOf`, with one question for all topics. `names`: by topic id. */
   async partitionsOfAll(names: ReadonlyMap<string, string>, isQuery = true): Promise<readonly StoredPartition[]> {
-    await this.#firstList.promise;
+    await this.#listed();
     const ids = new Set(this.#partitions.filter(({ topicId }) => names.has(topicId)).map(({ topicId }) => topicId));
     if (ids.size === 0) return [];
     if (isQuery) for (const id of ids) this.#queried.set(id, true);
-    await Promise.all(Array.from(ids, (id) => this.#adopted(id)));
-    const all = await this.#host.ownNode.ask(
-      'searchable',
-      Array.from(ids, (id) => names.get(id)!),
+    const ask = async (): Promise<StoredPartition[]> => {
+      const all = await this.#host.ownNode.ask(
+        'searchable',
+        Array.from(ids, (id) => names.get(id)!),
+      );
+      return all.filter(({ topicId }) => ids.has(topicId)).map((each) => this.#withFolder(each));
+    };
+    const partitions = await ask();
+    const tiered = Map.groupBy(
+      partitions.filter(({ objects }) => objects !== undefined),
+      ({ topicId }) => topicId,
     );
-    return all.filter(({ topicId }) => ids.has(topicId)).map((each) => this.#withFolder(each));
+    const waits = await Promise.all(Array.from(tiered, ([id, own]) => this.#awaitStubs(id, own)));
+    return waits.includes(true) ? ask() : partitions;
   }
 
-  /** Waits until the indexer has the stubs of a topic. If that takes longer, later queries do not wait. */
-  async #adopted(id: string): Promise<void> {
+  /** A node without indexes seldom asks for the list. A query must not scan the object store for that reason. */
+  #listed(): Promise<void> {
+    if (this.#setup === undefined || this.isBusy || this.#isClosed) return Promise.resolve();
+    if (performance.now() - this.#listing.startMs < FOLLOW_MS) return this.#listing.done;
+    return this.#follow().then(() => {
+      if (this.isBusy && !this.#isPolling) this.#pollIn(FOLLOW_MS);
+    });
+  }
+
+  /** Waits until the indexer has the stubs of a topic, and returns whether it had to. If that takes too long, later queries do not wait. */
+  async #awaitStubs(id: string, tiered: readonly SearchablePartition[]): Promise<boolean> {
     const isWaiting = (): boolean => {
-      const stored = this.#partitions.filter(({ topicId, objects }) => topicId === id && objects !== undefined);
-      const ready = stored.length === 0 ? [] : this.#states.filter((each) => each.topicId === id && !each.isAdopting);
+      const ready = this.#states.filter(
+        ({ topicId, hasStubs, lag, records }) => topicId === id && (hasStubs || lag < records / LAG_RATIO),
+      );
       const numbers = new Set(ready.map(({ partition }) => partition));
-      return stored.some(({ partition }) => !numbers.has(partition));
+      return tiered.some(({ partition }) => !numbers.has(partition));
     };
+    let hasWaited = false;
     for (; isWaiting(); await sleep(ADOPTION_CHECK_MS)) {
       if (!this.#adoptingSince.has(id)) this.#adoptingSince.set(id, performance.now());
-      if (this.#isClosed || performance.now() - this.#adoptingSince.get(id)! >= ADOPTION_MS) return;
+      if (this.#isClosed || performance.now() - this.#adoptingSince.get(id)! >= ADOPTION_MS) return hasWaited;
+      hasWaited = true;
     }
     this.#adoptingSince.delete(id);
+    return hasWaited;
   }
 
   #withFolder(own: SearchablePartition): StoredPartition {
@@ -208,19 +229,29 @@ export class Store {
   async close(): Promise<void> {
     this.#isClosed = true;
     clearTimeout(this.#timer);
-    this.#firstList.resolve();
     await Promise.all([this.#indexer?.close(), this.marksThread.close()]);
     await this.objects.close();
   }
 
-  async #poll(): Promise<void> {
-    await Promise.all([this.#setup && this.#follow(), ...this.followers.values().map((each) => each.poll())]);
-    const isBusy = this.isBusy || this.followers.values().some((each) => each.isBusy);
-    if (!this.#isClosed)
-      this.#timer = setTimeout(() => void this.#poll(), isBusy ? FOLLOW_MS : POLL_INTERVAL_MS).unref();
+  #pollIn(delayMs: number): void {
+    clearTimeout(this.#timer);
+    if (!this.#isClosed) this.#timer = setTimeout(() => void this.#poll(), delayMs).unref();
   }
 
-  async #follow(): Promise<void> {
+  async #poll(): Promise<void> {
+    this.#isPolling = true;
+    await Promise.all([this.#setup && this.#follow(), ...this.followers.values().map((each) => each.poll())]);
+    const isBusy = this.isBusy || this.followers.values().some((each) => each.isBusy);
+    this.#isPolling = false;
+    this.#pollIn(isBusy ? FOLLOW_MS : POLL_INTERVAL_MS);
+  }
+
+  #follow(): Promise<void> {
+    this.#listing = { startMs: performance.now(), done: this.#listing.done.then(() => this.#askForList()) };
+    return this.#listing.done;
+  }
+
+  async #askForList(): Promise<void> {
     const { ownNode, facts, config, logger } = this.#host;
     try {
       for (const name of ['disk.reserve.bytes', 'search.disk.bytes'] as const)
@@ -232,7 +263,6 @@ export class Store {
     } catch (error) {
       logger.debug({ err: error }, 'the server does not say which topics have a search index');
     }
-    this.#firstList.resolve();
   }
 
   /** Has the superseded records of new parts marked, so that queries need to read only the newest keys. */

@@ -144,9 +144,9 @@ const SEARCHES = [
 test('a new replica answers from the object store as the leader does from its disk, and indexes nothing', async (t) => {
   const { bucket, leader } = await uploaded(t);
   const other = replica(t, bucket);
-  assert.deepEqual([other.index.isAdopting, other.index.isBehind], [true, false]);
+  assert.deepEqual([other.index.hasStubs, other.index.isBehind], [false, false]);
   await other.settle({ builds: false });
-  assert.deepEqual([other.index.isAdopting, other.index.isBehind, other.index.state().lag], [false, false, 0]);
+  assert.deepEqual([other.index.hasStubs, other.index.isBehind, other.index.state().lag], [true, false, 0]);
   for (const body of SEARCHES) {
     const essence = ({ findings }: { readonly findings: Findings }) => {
       const request = compileRequest(body, 0);
@@ -190,6 +190,9 @@ test('a part follows its records to the store, and one that has left the disk be
   assert.ok(bucket.objects.size > 0 && [...bucket.objects.keys()].every((key) => parsePartKey(key)!.next <= 250));
   evictAll(index);
   assert.ok((await count())[1]! >= RECORDS - 250);
+  log.facts = { ...log.facts, objects: { ...objects, to: 600 } };
+  await settle();
+  assert.ok([...bucket.objects.keys()].some((key) => parsePartKey(key)!.next > 500));
   log.facts = { ...log.facts, objects };
   await settle();
   evictAll(index);
@@ -244,7 +247,7 @@ test('a new replica with a store that is down says so once, and holds up no quer
   bucket.isDown = true;
   const other = replica(t, bucket);
   await other.settle();
-  assert.deepEqual([other.index.isAdopting, other.problems.length], [false, 1]);
+  assert.deepEqual([other.index.hasStubs, other.problems.length], [true, 1]);
 });
 
 test('the parts of an abandoned history with the same offsets and epochs are not used', async (t) => {

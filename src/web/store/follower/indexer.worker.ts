@@ -50,7 +50,7 @@ const tools: IndexTools = {
     if (problem !== undefined) tell({ kind: 'problem', message: problem });
     // Not only between steps, which can take seconds: queries may be waiting for stubs.
     exchange();
-    if (adopting.values().some((index) => !index.isAdopting)) tellStates();
+    if (withoutStubs.values().some((index) => index.hasStubs)) tellStates();
     wake.resolve();
   },
   network,
@@ -103,6 +103,7 @@ function open(partition: SearchablePartition, nowMs: number): void {
   try {
     const index = new PartitionIndex(join(folder, name), partition, tools);
     const title = `${partition.topic}-${partition.partition}`;
+    withoutStubs.add(index);
     followed.set(name, { index, topicId: partition.topicId, title, namedMs: nowMs, pausedUntilMs: 0 });
   } catch (error) {
     openAgainMs = nowMs + PAUSE_AFTER_ERROR_MS;
@@ -158,12 +159,12 @@ let room: Room = 'enough';
 let reportedMs = Number.NEGATIVE_INFINITY;
 let warnedMs = Number.NEGATIVE_INFINITY;
 
-/** The indexes that were last reported as adopting. */
-let adopting = new Set<PartitionIndex>();
+/** The indexes that were last reported without their stubs. */
+let withoutStubs = new Set<PartitionIndex>();
 
 function tellStates(): { readonly index: PartitionIndex; readonly state: PartitionState }[] {
   const all = [...followed.values()].map(({ index }) => ({ index, state: index.state() }));
-  adopting = new Set(all.flatMap(({ index, state }) => (state.isAdopting ? index : [])));
+  withoutStubs = new Set(all.flatMap(({ index, state }) => (state.hasStubs ? [] : index)));
   tell({ kind: 'states', states: all.map(({ state }) => state) });
   return all;
 }

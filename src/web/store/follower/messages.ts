@@ -36,8 +36,8 @@ export interface PartitionState {
   /** Offsets that are not in the store yet. */
   readonly lag: number;
   readonly hasKeys: boolean;
-  /** The object store may have parts for which this node is about to get stubs. */
-  readonly isAdopting: boolean;
+  /** The partition is tiered, and this node has the stubs that it can get. */
+  readonly hasStubs: boolean;
 }
 
 export type FromThread =

@@ -97,8 +97,8 @@ export class PartitionIndex {
   }
 
   /** See PartitionState. */
-  get isAdopting(): boolean {
-    return this.#stored.isAdopting;
+  get hasStubs(): boolean {
+    return this.#stored.hasStubs;
   }
 
   /** Begins an upload, a download or a listing in the background, if one is due. */
@@ -207,9 +207,9 @@ export class PartitionIndex {
 
   state(): PartitionState {
     const { topicId, partition, from, to, revision } = this.#partition;
-    const { isAdopting } = this;
+    const { hasStubs } = this;
     const lag = Math.max(0, to - from);
-    const state = { topicId, partition, sizeBytes: 0, records: 0, lag, hasKeys: false, isAdopting };
+    const state = { topicId, partition, sizeBytes: 0, records: 0, lag, hasKeys: false, hasStubs };
     for (const part of this.#parts.all) {
       state.sizeBytes += part.fileBytes;
       state.hasKeys ||= part.hasKeys;
@@ -262,10 +262,11 @@ export class PartitionIndex {
 
   #outdated(): KnownPart | undefined {
     const { all } = this.#parts;
-    const outlines = all.filter(({ isOutline, object }) => isOutline && object === undefined);
-    const newest = outlines.findLast((part) => !this.#stored.mayHave(part));
-    const isRefilled = newest !== undefined && (newest.dataBytes < this.refillBytes || this.#stored.wantsBuilt(newest));
-    const isWanted = (part: KnownPart): boolean => this.#dueSince.has(part) || (part === newest && isRefilled);
+    const outlines = all.filter((part) => part.isOutline && part.object === undefined && !this.#stored.mayHave(part));
+    const newest = outlines.at(-1);
+    const unstored = outlines.findLast((part) => this.#stored.wantsBuilt(part));
+    const isWanted = (part: KnownPart): boolean =>
+      this.#dueSince.has(part) || part === unstored || (part === newest && part.dataBytes < this.refillBytes);
     return all.findLast((part) => isWanted(part) && part.next <= this.#partition.to);
   }
 }

@@ -33,12 +33,20 @@ export class SameHistory {
     this.#proven.set(writer, Math.max(next, this.#proven.get(writer) ?? 0));
   }
 
-  /** Those of the objects that are of another history. Reads one batch for each writer that has none. */
-  async strangersAmong(objects: readonly PartObject[], own: SearchablePartition): Promise<PartObject[]> {
+  /** Those of the objects that are of another history. If it `givesUp`, it ends with one whose batch cannot be read. */
+  async strangersAmong(
+    objects: readonly PartObject[],
+    own: SearchablePartition,
+    givesUp: boolean,
+  ): Promise<PartObject[]> {
     const strangers: PartObject[] = [];
     for (const object of objects.toSorted((a, b) => b.next - a.next)) {
       if (object.next <= (this.#proven.get(object.writer) ?? 0)) continue;
-      if ((await batchCrcAt(this.#source, own, object.next - 1)) === object.batchCrc) this.prove(object);
+      const crc = await batchCrcAt(this.#source, own, object.next - 1).catch((error: unknown) => {
+        if (!givesUp) throw error;
+      });
+      if (crc === undefined) return [...strangers, object];
+      if (crc === object.batchCrc) this.prove(object);
       else strangers.push(object);
     }
     return strangers;

@@ -38,6 +38,8 @@ export class StoredParts {
   #usable: ObjectList | undefined;
   /** The keys of objects that are damaged, outdated or of another history. */
   #refused = new Set<string>();
+  /** The parts whose last batch cannot be read. They are built again for an upload when they have left the disk. */
+  readonly #skipped = new WeakSet<KnownPart>();
   #writer = { name: '', epoch: -1 };
   #listing = { fullMs: Number.NEGATIVE_INFINITY, nextMs: 0, pauseMs: PAUSE_MS_MIN };
   #failure = { untilMs: 0, pauseMs: 0 };
@@ -62,10 +64,10 @@ export class StoredParts {
     this.#work = 'closed';
   }
 
-  /** Whether the store may have parts for offsets that a query would scan now, and answers. */
-  get isAdopting(): boolean {
-    if (this.#own.objects === undefined || this.#failure.pauseMs > 0) return false;
-    return this.#listed === undefined || this.#adoptable().length > 0;
+  /** See PartitionState. */
+  get hasStubs(): boolean {
+    if (this.#own.objects === undefined) return false;
+    return this.#failure.pauseMs > 0 || (this.#listed !== undefined && this.#adoptable().length === 0);
   }
 
   /** The offsets that need not be indexed, because the store has them or may have them. */
@@ -136,7 +138,9 @@ export class StoredParts {
     const { from, objects } = this.#own;
     const mayTransfer = !this.#tools.transfer.isBusy;
     const whole = this.#parts.all.filter((part) => !part.isOutline && part.first >= from && part.next <= objects!.to);
-    const unstored = whole.find((part) => part.revision === this.#own.revision && this.#list.lacks(part));
+    const unstored = whole.find(
+      (part) => part.revision === this.#own.revision && !this.#skipped.has(part) && this.#list.lacks(part),
+    );
     // The oldest first, since it is the next to leave the disk.
     if (unstored !== undefined && objects!.mayUpload && mayTransfer) return this.#transfer(this.#upload(unstored));
     const awaited = Math.min(unstored?.first ?? objects!.to, this.#uncovered()[0]?.from ?? objects!.to);
@@ -153,6 +157,11 @@ export class StoredParts {
       Date.now(),
     );
     return this.#usable;
+  }
+
+  /** A batch that stays unreadable must not hold up the other parts. */
+  get #hasFailedLong(): boolean {
+    return this.#failure.pauseMs >= PAUSE_MS_MAX;
   }
 
   get #isBusy(): boolean {
@@ -234,15 +243,15 @@ export class StoredParts {
 
   async #adopt(chosen: ReturnType<ObjectList['cover']>): Promise<void> {
     const objects = chosen.map(({ object }) => object);
-    const strangers = await this.#history.strangersAmong(objects, this.#own);
-    for (const { key } of strangers) this.#refuse(key);
-    if (strangers.length > 0) return;
     const limiter = new Limiter(HEADS_AT_ONCE);
     const heads = new Map(
       await Promise.all(objects.map((each) => limiter.run(async () => [each.key, await this.#headOf(each)] as const))),
     );
-    if (this.#work === 'closed') return;
     for (const [key, head] of heads) if (head === undefined) this.#refuse(key);
+    const readable = objects.filter(({ key }) => heads.get(key) !== undefined);
+    const strangers = await this.#history.strangersAmong(readable, this.#own, this.#hasFailedLong);
+    for (const { key } of strangers) this.#refuse(key);
+    if (this.#work === 'closed' || strangers.length > 0) return;
     // The log and the disk may have changed meanwhile.
     const stubs = this.#adoptable().flatMap(({ object, first }) => {
       const head = heads.get(object.key);
@@ -291,7 +300,10 @@ export class StoredParts {
     const lastEpoch = own.epochs.at(-1)?.[0] ?? 0;
     if (this.#writer.epoch !== lastEpoch) this.#writer = { name: randomBytes(8).toString('hex'), epoch: lastEpoch };
     const writer = this.#writer.name;
-    const batchCrc = await batchCrcAt(this.#tools, own, next - 1);
+    const batchCrc = await batchCrcAt(this.#tools, own, next - 1).catch((error: unknown) => {
+      if (this.#hasFailedLong) this.#skipped.add(part);
+      throw error;
+    });
     // The batch must be of the log from which the part was built.
     const now = this.#own;
     if (this.#work === 'closed' || !this.#mayUpload(next) || first < now.from) return;
