@@ -52,6 +52,7 @@ const server = new ServerProcess({
     });
     web?.accept(socket, protocol);
   },
+  peerRead: async (read) => (await web?.peerRead(read)) ?? null,
   end() {
     setTimeout(() => process.exit(0), CLOSE_MS_MAX);
     if (web === undefined) process.exit(0);

@@ -70,7 +70,10 @@ export function webAnswers({
   audit,
   iceberg,
   history,
-}: WebSources): Omit<WebAnswers, keyof QueryAnswers | keyof SessionAnswers | keyof SetupAnswers> {
+}: WebSources): Omit<
+  WebAnswers,
+  keyof QueryAnswers | keyof SessionAnswers | keyof SetupAnswers | 'searchNodes' | 'peerRead'
+> {
   const icebergReports = async () => (await nodes.all('icebergReports', null)).flatMap(({ answer }) => answer);
   return {
     health: () => ({ notReady: notReady() ?? null }),

@@ -4,7 +4,15 @@ import type { GroupCoordinator } from '../../coordinator/index.ts';
 import type { LogManager } from '../../log/index.ts';
 import { type Metadata, ownerOf } from '../../metadata/index.ts';
 import type { Transport } from '../../transport/index.ts';
-import { type FileChunk, indexFolder, type LagSample, type NodeQuestions, vectorsFolder } from '../../web/api/index.ts';
+import {
+  type FileChunk,
+  indexFolder,
+  type LagSample,
+  type NodeQuestions,
+  type PeerRead,
+  vectorsFolder,
+  type WebMethods,
+} from '../../web/api/index.ts';
 import { clientsPage } from '../metrics/client-pages.ts';
 import type { FlushRequest } from '../node/iceberg-flush.ts';
 import type { IcebergTables } from '../node/iceberg-tables.ts';
@@ -21,6 +29,7 @@ const CONNECTIONS_MAX = 5_000;
 export interface QuestionSources {
   readonly broker: Pick<Broker, 'connections' | 'shareDeliveries' | 'telemetry'>;
   readonly groups: Pick<GroupCoordinator, 'commitTimes' | 'emptiedGroups' | 'joins'>;
+  readonly peerRead: WebMethods['peerRead'];
   readonly lagSamples: (group: string) => readonly LagSample[];
   readonly searchable: Pick<SearchableTopics, 'describe' | 'list' | 'led' | 'vectorTopics' | 'vectorTroubles'>;
   readonly tiering: Pick<Tiering, 'copyStates' | 'partObjects'> | undefined;
@@ -57,6 +66,7 @@ function nodeAnswers(sources: QuestionSources) {
       return { led: searchable.led(topic), model: searchable.vectorTopics(topic)[0]?.source?.model ?? null, files };
     },
     vectorChunk: (chunk: FileChunk) => vectors.chunk(chunk),
+    peerRead: (read: PeerRead) => sources.peerRead(read),
     partFiles: (folder: string) => parts.names(folder),
     partChunk: (chunk: FileChunk) => parts.chunk(chunk),
     copyableRevision: ({ topic, partition }: { readonly topic: string; readonly partition: number }) => {

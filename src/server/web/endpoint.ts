@@ -1,7 +1,7 @@
 import { createServer } from 'node:net';
 import { backoffMs, formatAddress, type Listening, type Logger, listenOn, version } from '../../base/index.ts';
 import { memoryPlan, type ServerConfig, type ServerOptions } from '../../config/index.ts';
-import type { NodeFacts, RemoteUser } from '../../web/api/index.ts';
+import type { NodeFacts, PeerAnswer, PeerRead, RemoteUser } from '../../web/api/index.ts';
 import { checkNotServed } from '../node/port-check.ts';
 import type { WebPlan } from '../ports/port-plan.ts';
 import { addressError } from '../start-error.ts';
@@ -66,6 +66,11 @@ export class WebEndpoint {
   }
 
   /** Returns the port, or undefined if there is none. Throws StartError if a port that was set is not free. */
+  /** A share of another node's search. The process runs anyway if this node has parts. */
+  async peerRead(read: PeerRead): Promise<PeerAnswer> {
+    return (await this.#process?.peerRead(read)) ?? null;
+  }
+
   async start(
     { searchPort, postgresPort, settings }: ServerOptions,
     plan: WebPlan | undefined,

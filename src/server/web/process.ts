@@ -3,7 +3,17 @@ import { writeFileSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { constants, getPriority, setPriority } from 'node:os';
 import { Channel, forkProgram, type Logger, onChildEnd } from '../../base/index.ts';
-import type { FromWeb, NodeFacts, NodeQuestions, RemoteUser, ServerMethods, ToWeb } from '../../web/api/index.ts';
+import type {
+  FromWeb,
+  NodeFacts,
+  NodeQuestions,
+  PeerAnswer,
+  PeerRead,
+  RemoteUser,
+  ServerMethods,
+  ToWeb,
+  WebMethods,
+} from '../../web/api/index.ts';
 import { failureOf, LastOutput } from './failure.ts';
 import { refuse, type Unread } from './refusal.ts';
 
@@ -15,6 +25,8 @@ const WAITING_MAX = 256;
 const WAIT_MS_MAX = 30_000;
 /** Start timeout. Long enough to end only a hung process: on a busy machine, a restart would be no faster. */
 const READY_MS_MAX = 600_000;
+/** The other node has given up by then. */
+const PEER_READ_MS_MAX = 2_000;
 /** Time that the process has to finish and exit after its channel closes, before it is killed. */
 const END_MS_MAX = 3_000;
 
@@ -62,7 +74,7 @@ export class WebProcess {
   readonly #output = new LastOutput();
   readonly #waiting: Unread[] = [];
   readonly #ended = Promise.withResolvers<void>();
-  readonly #channel = new Channel((message) => this.#send(message), {
+  readonly #channel = new Channel<WebMethods>((message) => this.#send(message), {
     ask: (question) => this.#answer(question),
   } satisfies ServerMethods);
   #handedOver = 0;
@@ -118,6 +130,12 @@ export class WebProcess {
     else refuse(client, 'Too many connections are waiting for the console to start.', 1);
   }
 
+  /** Null if the process cannot take it. */
+  async peerRead(read: PeerRead): Promise<PeerAnswer> {
+    if (!this.#isReady || this.#isEnding) return null;
+    return this.#channel.call('peerRead', read, AbortSignal.timeout(PEER_READ_MS_MAX)).catch(() => null);
+  }
+
   /** Resolves when the process has ended. */
   async close(): Promise<void> {
     this.#isEnding = true;
@@ -144,6 +162,7 @@ export class WebProcess {
   async #noteEnd(reason: string): Promise<void> {
     const wasExpected = this.#isEnding;
     this.#isEnding = true;
+    this.#channel.fail(new Error('the web process has ended'));
     const waiting = this.#waiting.splice(0);
     const failure = wasExpected ? undefined : failureOf(reason, await this.#output.complete());
     const pauseMs = wasExpected ? 0 : this.#options.onEnd(failure);

@@ -16,6 +16,7 @@ import type { RunnerChoice } from '../queries/runner-choice.ts';
 import { type WebSources, webAnswers } from './answers.ts';
 import { ClusterQuestions, type QuestionSources } from './cluster-questions.ts';
 import { WebEndpoint } from './endpoint.ts';
+import { peerAnswers, permittedReads } from './peer-reads.ts';
 import { answerUser } from './permissions.ts';
 import type { WebAnswers } from './process.ts';
 import { SearchableTopics } from './searchable-topics.ts';
@@ -69,11 +70,13 @@ export async function openWebService(parts: Parts, listens: boolean): Promise<We
   let history: ClusterHistory | undefined;
   let lags: LagRecorder | undefined;
   const lagSamples = (group: string) => lags?.read(group) ?? [];
-  const nodes = new ClusterQuestions(nodeId, { ...parts, dataDir, searchable, lagSamples }, metadata, transport);
+  const sources = { ...parts, dataDir, searchable, lagSamples, peerRead: permittedReads(broker, () => endpoint) };
+  const nodes: ClusterQuestions = new ClusterQuestions(nodeId, sources, metadata, transport);
   const queries = openQueries(parts, nodes, () => port!);
   const answers: WebAnswers = {
     ...webAnswers({ ...parts, nodes, searchable, history: () => history }),
     ...setupAnswers(parts),
+    ...peerAnswers(nodes, metadata, config),
     ...queries.answers,
   };
   const endpoint: WebEndpoint = new WebEndpoint(
@@ -120,13 +123,7 @@ export async function openWebService(parts: Parts, listens: boolean): Promise<We
   if (port === undefined) return { port, postgresPort, isEncrypted: false, answers, close };
   const { login } = parts.address();
   if (login !== undefined) void endOutdatedSessions(parts, login.listener);
-  const storeSettings = (): string => JSON.stringify([...config.dynamicListenerSettings()]);
-  let known = storeSettings();
-  // The web process gets its settings when it starts.
-  const forgetSettings = config.onChange(() => {
-    if (login?.isEncrypted === true && known !== storeSettings()) endpoint.restart();
-    known = storeSettings();
-  });
+  const forgetSettings = restartWithCertificates(endpoint, config, login?.isEncrypted === true);
   const recorder = new HistoryRecorder({ nodeId, clock, broker: broker.metrics, partitions });
   history = new ClusterHistory(nodeId, recorder, metadata, transport);
   return {
@@ -140,6 +137,16 @@ export async function openWebService(parts: Parts, listens: boolean): Promise<We
       return close();
     },
   };
+}
+
+/** The web process gets its settings when it starts. Returns a function that ends the watch. */
+function restartWithCertificates(endpoint: WebEndpoint, config: ServerConfig, isEncrypted: boolean): () => void {
+  const storeSettings = (): string => JSON.stringify([...config.dynamicListenerSettings()]);
+  let known = storeSettings();
+  return config.onChange(() => {
+    if (isEncrypted && known !== storeSettings()) endpoint.restart();
+    known = storeSettings();
+  });
 }
 
 function openQueries(parts: Parts, nodes: ClusterQuestions, port: () => number): ReturnType<typeof queryAnswers> {

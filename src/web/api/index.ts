@@ -38,6 +38,7 @@ export {
   partObject,
   partsPrefix,
 } from './part-objects.ts';
+export type { PeerAnswer, PeerRead, WebMethods } from './peer-reads.ts';
 export type { PortLogins, PortUser, Proof } from './port-logins.ts';
 export { type RedriveQuery, redriveOptionsOf, redriveQuerySchema } from './redrive-query.ts';
 export { refusal } from './refusal.ts';

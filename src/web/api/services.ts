@@ -8,6 +8,7 @@ import type { MissingHistory, NodeHistory } from './history.ts';
 import type { IcebergQuestions } from './iceberg.ts';
 import type { Instances } from './instances.ts';
 import type { NodeFacts } from './parent-messages.ts';
+import type { PeerReadQuestions } from './peer-reads.ts';
 import type { SavedQueryQuestions } from './saved-queries.ts';
 import type { SearchablePartition } from './searchable.ts';
 import type { RemoteUser, SessionQuestions } from './session-questions.ts';
@@ -37,6 +38,7 @@ export interface NodeQuestions
     SessionQuestions,
     SetupQuestions,
     IcebergQuestions,
+    PeerReadQuestions,
     VectorQuestions {
   /** `notReady` is null if the node serves Kafka clients, and otherwise the reason as a sentence. */
   readonly health: { readonly parameter: null; readonly answer: { readonly notReady: string | null } };

@@ -8,13 +8,14 @@ import type {
   RemoteUser,
   ServerMethods,
   ToWeb,
+  WebMethods,
   WebProtocol,
 } from '../api/index.ts';
 
 /** Timeout for a request to the server process. */
 const ANSWER_MS_MAX = 10_000;
 
-interface ServerEvents {
+interface ServerEvents extends WebMethods {
   /** Called once, before `accept`. */
   start(node: LocalNode, idleMs: number): void;
   accept(socket: Socket, protocol: WebProtocol): void;
@@ -24,9 +25,11 @@ interface ServerEvents {
 
 /** The server process, at the other end of this process's channel. */
 export class ServerProcess {
-  readonly #channel = new Channel<ServerMethods>((message) => this.tell(message));
+  readonly #channel: Channel<ServerMethods>;
 
   constructor(events: ServerEvents) {
+    const methods: WebMethods = { peerRead: (read) => events.peerRead(read) };
+    this.#channel = new Channel((message) => this.tell(message), methods);
     process.on('message', (message: ToWeb, socket?: Socket) => {
       if (this.#channel.receive(message)) return;
       if (message.kind === 'start') events.start(this.#node(message.facts), message.idleMs);

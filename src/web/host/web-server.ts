@@ -4,6 +4,7 @@ import { type FastifyInstance, type FastifyRequest, fastify } from 'fastify';
 import { KafkaError } from '../../client/index.ts';
 import { memoryPlan } from '../../config/index.ts';
 import { knownHostNames, OIDC_CALLBACK_PATH } from '../../security/index.ts';
+import type { PeerAnswer, PeerRead } from '../api/index.ts';
 import {
   type ActAs,
   type MakeWebModule,
@@ -17,6 +18,7 @@ import {
 } from '../api/index.ts';
 import { refuseUnknownElasticRoute } from '../elastic/index.ts';
 import { PostgresServer } from '../postgres/index.ts';
+import { sharedPeerReads } from '../read/index.ts';
 import { refusalOf } from './access.ts';
 import { addAccessRoute } from './access-route.ts';
 import { Assets } from './assets.ts';
@@ -57,6 +59,7 @@ export class WebServer {
   /** The modules, and whatever else has background work or must be closed. */
   readonly #parts: readonly Part[];
   readonly #postgres: PostgresServer;
+  readonly #host: WebHost;
   #requests = 0;
   #onQuiet: (() => void) | undefined;
 
@@ -65,7 +68,9 @@ export class WebServer {
     description: ApiDescription,
     parts: readonly Part[],
     postgres: PostgresServer,
+    host: WebHost,
   ) {
+    this.#host = host;
     this.#postgres = postgres;
     this.app = app;
     this.description = description;
@@ -123,12 +128,18 @@ export class WebServer {
       description,
       [postgres, users, ...modules, { close: () => host.shared.close() }],
       postgres,
+      host,
     );
   }
 
   /** Something has to go on although nobody is connected. */
   get isBusy(): boolean {
     return this.#parts.some((part) => part.isBusy?.() === true);
+  }
+
+  /** See WebMethods. */
+  peerRead(read: PeerRead): Promise<PeerAnswer> {
+    return this.#host.shared.get(sharedPeerReads).answer(read);
   }
 
   accept(socket: Socket, protocol: WebProtocol): void {

@@ -2,6 +2,7 @@
 export type { Collector, MakeCollector } from './collector.ts';
 export type { LogReader, RecordPlace } from './log-reader.ts';
 export { type PartReader, StartAgain } from './part-reader.ts';
+export { sharedPeerReads } from './peer-reads.ts';
 export { type ReadPool, sharedReadPool } from './pool.ts';
 export { newestOffsets } from './ranges.ts';
 export type { Read } from './read.ts';

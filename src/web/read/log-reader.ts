@@ -1,4 +1,4 @@
-import { batchRecords, eachRecord, Fetcher, type KafkaClient, KafkaError, recordsAt } from '../../client/index.ts';
+import { batchRecords, eachRecord, Fetcher, KafkaError, type ReadNetwork, recordsAt } from '../../client/index.ts';
 import { ErrorCode, iterateBatches, type KafkaRecord } from '../../protocol/index.ts';
 import { readBatches, type ScanRange } from '../scan/index.ts';
 import { logRecords } from '../store/index.ts';
@@ -24,10 +24,10 @@ export class LogReader {
   readonly read: Read;
   /** Logs a warning. */
   readonly report: (message: string) => void;
-  readonly #kafka: KafkaClient;
+  readonly #kafka: ReadNetwork;
   readonly #fetcher: Fetcher;
 
-  constructor(read: Read, kafka: KafkaClient, report: (message: string) => void) {
+  constructor(read: Read, kafka: ReadNetwork, report: (message: string) => void) {
     this.read = read;
     this.report = report;
     this.#kafka = kafka;

@@ -13,6 +13,8 @@ export interface Read {
   readonly ranges: readonly ScanRange[];
   /** Has the user's credentials. */
   readonly source: ScanSource;
+  /** The log is read with the permissions of the node, for a user of another node who may read the topic. */
+  readonly isRelayed?: boolean | undefined;
   /** Element 0 becomes 1 when the result is no longer needed. */
   readonly stop: Int32Array<SharedArrayBuffer>;
 }

@@ -2,16 +2,14 @@ import { workerFile } from '../../base/index.ts';
 import type { WebServices } from '../api/index.ts';
 import { heldIn, offsetCount, Scanner, type ScanProgress, type ScanRange, type ScanRequest } from '../scan/index.ts';
 import type { Collected } from './collector.ts';
-import type { PoolRead, ReadPool } from './pool.ts';
-import { divided, rounds, SHORT_OFFSETS } from './ranges.ts';
+import { sharedPeerReads } from './peer-reads.ts';
+import { readWhereStored } from './placement.ts';
+import type { ReadPool } from './pool.ts';
+import { rounds, SHORT_OFFSETS } from './ranges.ts';
+import { inPool, type Share, type SharedRead } from './shares.ts';
 
-/** With fewer offsets, another thread costs more than it saves. */
-export const SHARE_OFFSETS_MIN = 1_000_000;
-
-export interface TopicRead<Result>
-  extends Omit<PoolRead, 'source' | 'user' | 'thread'>,
-    Partial<Pick<ScanRequest, 'order' | 'starts'>> {
-  /** Set if idle threads may share the offsets. It tells whether their results are small enough to be kept side by side. */
+export interface TopicRead<Result> extends SharedRead, Partial<Pick<ScanRequest, 'order' | 'starts'>> {
+  /** Set if idle threads and other replicas may share the offsets. It tells whether their results are small enough to be kept side by side. */
   readonly mayShare?: ((results: readonly Result[]) => boolean) | undefined;
   /** False has the offsets of a result from the pool scanned instead. */
   readonly isUsable?: (result: Result) => boolean;
@@ -40,7 +38,7 @@ export interface ReadState<Result> {
 }
 
 /**
- * Reads the ranges with a collector: their parts and a short rest in the pool, and a long rest in the threads of a scan.
+ * Reads the ranges with a collector: their parts and a short rest in the pools of the nodes that have them, and a long rest in the threads of a scan.
  * Yields all results so far, until everything is read or `signal` aborts. Without a pool, everything is scanned. The
  * caller checks that its user may read the topic. Throws KafkaError and HttpError.
  */
@@ -52,9 +50,8 @@ export async function* readTopic<Result>(
 ): AsyncGenerator<ReadState<Result>, void> {
   const { topic, ranges, program, task, order = 'oldest', starts } = read;
   const totalRecords = offsetCount(ranges);
-  const usesPool =
-    pool !== undefined && totalRecords > 0 && (read.partitions.length > 0 || totalRecords <= SHORT_OFFSETS);
-  const shares = usesPool ? await inPool(services, pool, read, signal) : [{ ranges, collected: undefined }];
+  const usesPool = pool !== undefined && totalRecords > 0;
+  const shares = usesPool ? await sharesOf(services, pool, read, signal) : [{ ranges, collected: undefined }];
   const all = shares.flatMap(({ collected }) => collected ?? []);
   const sumOf = (name: keyof ReadProgress & keyof Collected<Result>): number =>
     all.reduce((sum, each) => sum + each[name], 0);
@@ -113,27 +110,34 @@ export async function readWhole<Result>(
   return last;
 }
 
-interface Share<Result> {
-  readonly ranges: readonly ScanRange[];
-  /** Undefined if the ranges have to be scanned. */
-  readonly collected: Collected<Result> | undefined;
-}
-
-async function inPool<Result>(
-  { node, user }: WebServices,
+/** The ranges as the pools of this node and of others have read them. */
+async function sharesOf<Result>(
+  { host, node, user }: WebServices,
   pool: ReadPool,
-  { topic, topicId, analyzer, partitions, ranges: all, program, task, mayShare, isUsable }: TopicRead<Result>,
+  read: TopicRead<Result>,
   signal: AbortSignal,
 ): Promise<readonly Share<Result>[]> {
-  const { kafka: address, dataDir, nodeId } = node.facts;
-  const source = { address, dataDir, nodeId, held: heldIn(all) };
-  const run = async (ranges: readonly ScanRange[]): Promise<Share<Result>> => {
-    const read = { topic, topicId, analyzer, partitions, ranges, source, program, task, user: user?.name };
-    const collected = await pool.attempt<Result>(read, signal);
-    return { ranges, collected: collected && isUsable?.(collected.result) !== false ? collected : undefined };
-  };
-  const count = Math.min(pool.idleThreads, Math.floor(offsetCount(all) / SHARE_OFFSETS_MIN));
-  if (count < 2 || mayShare === undefined) return [await run(all)];
-  const shares = await Promise.all(divided(all, count).map(run));
-  return mayShare(shares.flatMap(({ collected }) => (collected ? [collected.result] : []))) ? shares : [await run(all)];
+  const { topic, topicId, partitions, mayShare, isUsable } = read;
+  const { facts } = node;
+  const here = async (ranges: readonly ScanRange[], isDivided: boolean): Promise<readonly Share<Result>[]> =>
+    partitions.length > 0 || offsetCount(ranges) <= SHORT_OFFSETS
+      ? inPool(pool, { facts, user: user?.name }, { ...read, ranges }, isDivided, signal)
+      : [{ ranges, collected: undefined }];
+  const isDivided = mayShare !== undefined;
+  let shares = await readWhereStored<Result>(read.ranges, {
+    ownId: facts.nodeId,
+    own: new Set(partitions.map(({ partition }) => partition)),
+    isDivided,
+    // A search must not fail for lack of help.
+    nodes: () => host.ownNode.ask('searchNodes', { topic, topicId }).catch(() => []),
+    here: (ranges) => here(ranges, isDivided),
+    there: (nodeId, ranges) =>
+      host.shared.get(sharedPeerReads).read(nodeId, user, { ...read, ranges }, isDivided, signal),
+  });
+  const results = shares.flatMap(({ collected }) => (collected ? [collected.result] : []));
+  if (results.length > 1 && mayShare?.(results) === false) shares = await here(read.ranges, false);
+  return shares.map(({ ranges, collected }) => ({
+    ranges,
+    collected: collected && isUsable?.(collected.result) !== false ? collected : undefined,
+  }));
 }

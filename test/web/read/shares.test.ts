@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { SHARE_OFFSETS_MIN as MANY, readWhole } from '../../../src/web/read/topic-read.ts';
+import { SHARE_OFFSETS_MIN as MANY } from '../../../src/web/read/shares.ts';
+import { readWhole } from '../../../src/web/read/topic-read.ts';
 
 const RANGES = [
   { partition: 0, from: 5, to: 5 + 2 * MANY },
@@ -11,7 +12,12 @@ const RANGES = [
 async function sharesOf(idleThreads: number, mayShare?: () => boolean) {
   const pool = { idleThreads, attempt: async ({ ranges }: { ranges: unknown }) => ({ result: ranges, rest: [] }) };
   const read = { ranges: RANGES, partitions: [{}], program: new URL('file:///'), mayShare };
-  return readWhole({ node: { facts: {} } } as never, pool as never, read as never, new AbortController().signal);
+  return readWhole(
+    { node: { facts: {} }, host: { ownNode: { ask: async () => [] } } } as never,
+    pool as never,
+    read as never,
+    new AbortController().signal,
+  );
 }
 
 test('idle threads share the offsets of a large read, and get each once', async () => {
