@@ -32,6 +32,8 @@ const CODES = { 403: 'AccessDenied', 429: 'TooManyRequests', 500: 'InternalError
 export class S3Proxy {
   /** Decides about each request. Undefined: it passes. */
   fault: (request: ProxiedRequest) => S3Fault | undefined = () => undefined;
+  /** Called when the server begins to answer. */
+  onAnswer: (request: ProxiedRequest, answer: IncomingMessage) => void = () => {};
   /** Of each kind of fault, and of requests that passed. */
   readonly counts = { passed: 0, delayed: 0, rejected: 0, broken: 0 };
   readonly #server: Server;
@@ -90,7 +92,8 @@ export class S3Proxy {
 
   async #serve(message: IncomingMessage, response: ServerResponse): Promise<void> {
     const { method = '', url: path = '' } = message;
-    const fault = this.fault({ method, path, number: ++this.#number });
+    const proxied = { method, path, number: ++this.#number };
+    const fault = this.fault(proxied);
     if (fault?.delayMs !== undefined) {
       this.counts.delayed++;
       await sleep(fault.delayMs);
@@ -101,6 +104,7 @@ export class S3Proxy {
     if (fault?.break === 'before') return void message.destroy();
     if (fault?.status !== undefined) return reject(message, response, fault.status);
     const answer = await this.#forward(message);
+    this.onAnswer(proxied, answer);
     if (fault?.break === 'after') {
       await answer.toArray();
       return void response.destroy();

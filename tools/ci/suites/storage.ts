@@ -27,6 +27,12 @@ export const storage = suite('storage', 'records on disks and in object stores',
     ],
   },
   {
+    name: 'stored-index',
+    shows: 'searches in the object store, while nodes and the S3 server are killed during uploads and merges',
+    needs: ['s3'],
+    commands: ['node compat/run.ts storage/stored-index --seed $SEED'],
+  },
+  {
     name: 'azure',
     shows: 'tiering, backups and disaster recovery with an emulator of Azure Blob Storage',
     needs: [...CLIENTS, 'azurite'],
