@@ -70,7 +70,8 @@ export async function settled(seconds: () => number | Promise<number>): Promise<
   }
 }
 
-function cpuSeconds(pid: string): number {
+/** Of a process and its children. */
+export function cpuSeconds(pid: string): number {
   const ticks = readFileSync(`/proc/${pid}/stat`, 'utf8')
     .replace(/^.*\) /s, '')
     .split(' ')

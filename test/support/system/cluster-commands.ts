@@ -5,8 +5,8 @@ import { KAFKA_JAVA_OPTIONS } from './broker.ts';
 import { cacheRoot, kafkaJars, repositoryRoot } from './paths.ts';
 import type { ServerCommand } from './server-process.ts';
 
-/** How the nodes of a Chronik cluster are configured: by environment variables, flags, or a file. */
-export type ClusterForm = 'environment' | 'flags' | 'file';
+/** How the nodes of a Chronik cluster are configured: by environment variables, flags, or a file. `founder`: flags with which a single node creates a cluster too. */
+export type ClusterForm = 'environment' | 'flags' | 'founder' | 'file';
 
 /** The addresses of a node, as its command line needs them. */
 export interface NodeAddress {
@@ -60,12 +60,12 @@ export function chronikCommand(form: ClusterForm, node: NodeFacts, members: read
     };
     return { program, parameters: [...settings, ...place, 'standalone'], environment };
   }
-  if (form === 'flags') {
+  if (form === 'flags' || form === 'founder') {
     const others = members.filter(({ id }) => id !== node.id);
     const named = others.map(({ id, host, raftPort, kafkaPort }) => `${id}@${host}:${raftPort}:${kafkaPort}`);
     const flags = ['--node-id', `${node.id}`, '--raft-addr', `0.0.0.0:${node.raftPort}`];
     if (named.length > 0) flags.push('--peers', named.join(','));
-    if (named.length > 0 && node.id === 1) flags.push('--bootstrap');
+    if ((named.length > 0 || form === 'founder') && node.id === 1) flags.push('--bootstrap');
     return { program, parameters: ['raft-cluster', ...flags, ...settings, ...place], environment: {} };
   }
   const file = join(node.directory, 'cluster.toml');

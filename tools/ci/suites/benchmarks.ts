@@ -42,6 +42,7 @@ export const benchmarks = suite('benchmarks', 'limits of size, and whether the b
       'node bench/search.ts 10',
       'node bench/queries.ts --records 20000',
       'node bench/logs.ts --lines 20000',
+      'node bench/stored-logs.ts --records 100000',
       'node bench/searches.ts --records 4000 --rounds 1',
       'node bench/relevance.ts',
       'node bench/keys.ts 20000',
