@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { DamagedStoreError } from '../../../src/web/store/index.ts';
 import { KeyTable } from '../../../src/web/store/marks/key-table.ts';
-import { hasAllOffsets, OffsetSetBuilder, offsetTest } from '../../../src/web/store/marks/offset-set.ts';
+import { hasAllOffsets, OffsetSetBuilder, offsetBits, offsetTest } from '../../../src/web/store/marks/offset-set.ts';
 import { prefixCache } from '../../../src/web/store/marks/runs.ts';
 import { TableFolder } from '../../../src/web/store/marks/table-folder.ts';
 import { TopicMarks } from '../../../src/web/store/marks/topic-marks.ts';
@@ -34,6 +34,9 @@ test('a set of offsets has what was added and not removed, and earlier results s
       const from = dice.below(size);
       const to = Math.min(size, from + dice.pick([1, 32, 33, 500]));
       assert.equal(hasAllOffsets(set, base + from, base + to), !expected.slice(from, to).includes(false));
+      const bits = offsetBits(set, base + from, to - from);
+      const isSet = (at: number) => ((bits[at >> 5]! >>> at) & 1) === 1;
+      assert.deepEqual(numbers(0, to - from).map(isSet), expected.slice(from, to));
     }
   }
 });

@@ -200,3 +200,14 @@ test('an automaton reads only the blocks that can have its terms', () => {
   assert.deepEqual(accepted(similarTerms('sinks', 2, '')), []);
   assert.ok(counts.readBytes < size / 50, `${counts.readBytes} of ${size} bytes`);
 });
+
+test('long postings are compressed, and a pattern reads their blocks only once', () => {
+  const lines = Array.from({ length: 20_000 }, (_, at) => (at % 3 === 0 ? 'cache is full' : 'the cache is cold'));
+  const { terms, size, counts, accepted } = indexOf(lines);
+  assert.ok(size < lines.length / 2, `${size} bytes`);
+  assert.equal(terms.frequenciesOf({ words: ['cache', 'is', 'cold'], isPrefix: false }).texts.length, 13_333);
+  const pattern = termsOf(regexpLanguage('c.*', false));
+  assert.deepEqual(accepted(pattern), ['cache', 'cold']);
+  counts.readBytes = 0;
+  assert.deepEqual([accepted(pattern), counts.readBytes], [['cache', 'cold'], 0]);
+});

@@ -15,6 +15,10 @@ import { compareBytes } from './sorting.ts';
 const PIECE_BYTES = 65_536;
 /** The postings of this many terms of a column stay in memory, since most searches repeat the words of others. */
 const KEPT_MAX = 64;
+/** So do this many blocks that prefixes and patterns have read, since the few words of a log lie among its ids. */
+const WALKED_MAX = 32;
+/** The blocks of a longer piece would only displace each other. */
+const WALKED_PIECE_BLOCKS = 4;
 /** Sorts behind each byte of UTF-8. */
 const BEHIND_ALL = Buffer.of(0xff);
 
@@ -49,6 +53,8 @@ export class Terms {
   #onlyBlock: Buffer | undefined;
   /** By term, the oldest first. */
   readonly #kept = new Map<string, Postings>();
+  /** By number, the oldest first. */
+  readonly #walked = new Map<number, Buffer>();
 
   constructor({ terms, lengths, dictionary, values }: Chunk, owner: TermsOwner) {
     this.#owner = owner;
@@ -113,9 +119,12 @@ export class Terms {
     }
     const firsts = this.#firstTerms;
     withAutomaton(wanted, (automaton) => {
+      // Hundreds of blocks in a row have the same alphabet.
+      let rejected = -1;
       const mayAccept = (block: number): boolean => {
         const alphabet = this.#flagsOf(block) & ~IS_COMPRESSED;
-        if (!automaton.mayAcceptWithin(alphabet)) return false;
+        if (alphabet !== rejected && !automaton.mayAcceptWithin(alphabet)) rejected = alphabet;
+        if (alphabet === rejected) return false;
         return (
           block + 1 === firsts.length ||
           automaton.mayAcceptBetween(
@@ -167,18 +176,38 @@ export class Terms {
       to++;
       if (!isWanted(from)) continue;
       const start = this.#startOf(from);
-      while (to < end && this.#startOf(to) - start < PIECE_BYTES && isWanted(to)) to++;
+      const known = this.#onlyBlock ?? this.#walked.get(from);
+      if (known !== undefined) {
+        yield known;
+        continue;
+      }
+      while (to < end && this.#startOf(to) - start < PIECE_BYTES && !this.#walked.has(to) && isWanted(to)) to++;
       if (to === from + 1) {
-        yield this.#block(from);
+        yield this.#keepWalked(from, this.#block(from));
         continue;
       }
       const piece = this.#owner.read({ at: this.#blocksAt + start, length: this.#startOf(to) - start });
       for (let number = from; number < to; number++) {
-        const block = piece.subarray(this.#startOf(number) - start, this.#startOf(number + 1) - start);
+        const stored = piece.subarray(this.#startOf(number) - start, this.#startOf(number + 1) - start);
         // Reading it by itself reports the damage.
-        yield crc32c(block) === this.#crcOf(number) ? this.#contentOf(number, block) : this.#block(number);
+        const block = crc32c(stored) === this.#crcOf(number) ? this.#contentOf(number, stored) : this.#block(number);
+        yield to - from <= WALKED_PIECE_BLOCKS ? this.#keepWalked(number, block) : block;
       }
     }
+  }
+
+  #keepWalked(number: number, block: Buffer): Buffer {
+    if (block === this.#onlyBlock) return block;
+    if (this.#walked.size === WALKED_MAX) {
+      const [oldest, its] = this.#walked.entries().next().value!;
+      this.#walked.delete(oldest);
+      this.#owner.reserve(-its.length);
+    }
+    // A copy, because a small buffer keeps all of the memory that it shares with others.
+    const own = Buffer.from(new Uint8Array(block).buffer);
+    this.#walked.set(number, own);
+    this.#owner.reserve(own.length);
+    return own;
   }
 
   #startOf(block: number): number {
