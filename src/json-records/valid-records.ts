@@ -13,6 +13,8 @@ const { INVALID_RECORD, INVALID_TIMESTAMP, MESSAGE_TOO_LARGE, RECORD_LIST_TOO_LA
 
 /** Smaller batches gain too little from compression. */
 const COMPRESSED_BYTES_MIN = 4 * 1024;
+/** Batches of this size were chosen to save space, which a longer search for repeats then does too. */
+const LARGE_BYTES_MIN = 2 ** 20;
 /** A larger record is sent alone and uncompressed, so that `max.message.bytes` keeps its meaning for it. */
 export const SHARED_RECORD_BYTES_MAX = 512 * 1024;
 
@@ -33,7 +35,7 @@ export async function sendValidRecords(builder: RecordBatchBuilder, sending: Sen
   signal.throwIfAborted();
   const { sizeBytes, recordsCount: count } = builder;
   const isCompressed = sizeBytes >= COMPRESSED_BYTES_MIN && (count > 1 || sizeBytes <= SHARED_RECORD_BYTES_MAX);
-  const batch = builder.build(isCompressed ? Compression.Zstd : Compression.None, true);
+  const batch = builder.build(isCompressed ? Compression.Zstd : Compression.None, sizeBytes >= LARGE_BYTES_MIN);
   const outcomes = new Array<Outcome>(count);
   const result = await sendBatch(kafka, to, batch).catch(refusalOfRecords);
   if (typeof result === 'number') {

@@ -102,11 +102,11 @@ export class RecordBatchBuilder {
   }
 
   /** Returns the finished batch in a buffer of its own. The builder cannot be used afterwards. */
-  build(compression = this.#options.compression ?? header.Compression.None, isText = false): Buffer {
+  build(compression = this.#options.compression ?? header.Compression.None, isLargeLog = false): Buffer {
     const options = this.#options;
     let batch = this.#buffer.subarray(0, this.#position);
     if (compression !== header.Compression.None) {
-      const records = compress(compression, this.encodedRecords, isText);
+      const records = compress(compression, this.encodedRecords, isLargeLog);
       batch = Buffer.allocUnsafeSlow(header.HEADER_BYTES + records.length);
       records.copy(batch, header.HEADER_BYTES);
     }

@@ -12,18 +12,21 @@ import { decodeZstd } from './zstd.ts';
 const KEPT_BYTES_MAX = 8 << 20;
 let kept: CodecOutput | undefined;
 
-/** Compresses the records of a batch. `isText` tunes zstd for lines of a log. */
-export function compress(codec: Compression, bytes: Buffer, isText = false): Buffer {
+/** Compresses the records of a batch. `isLargeLog` has zstd search longer. */
+export function compress(codec: Compression, bytes: Buffer, isLargeLog = false): Buffer {
   if (codec === Compression.None) return bytes;
   if (codec === Compression.Snappy) return compressSnappy(bytes);
   if (codec === Compression.Lz4) return compressLz4(bytes);
   const output = takeOutput(Number.POSITIVE_INFINITY);
-  zlibCompressor(codec, isText).compress(ArrayBuffer.isView(bytes) ? bytes : Buffer.from(bytes), output, true);
+  zlibCompressor(codec, isLargeLog).compress(ArrayBuffer.isView(bytes) ? bytes : Buffer.from(bytes), output, true);
   return resultOf(output);
 }
 
-export function zlibCompressor(codec: typeof Compression.Gzip | typeof Compression.Zstd, isText = false): ZlibContext {
-  return ZlibContext.take(codec === Compression.Gzip ? 'gzip' : isText ? 'zstdCompressText' : 'zstdCompress');
+export function zlibCompressor(
+  codec: typeof Compression.Gzip | typeof Compression.Zstd,
+  isLargeLog = false,
+): ZlibContext {
+  return ZlibContext.take(codec === Compression.Gzip ? 'gzip' : isLargeLog ? 'zstdCompressLogs' : 'zstdCompress');
 }
 
 /**

@@ -44,7 +44,7 @@ export class BatchSizes {
 }
 
 function batchBytesFor(sample: Buffer): number {
-  const storedBytes = (bytes: Buffer): number => compress(Compression.Zstd, bytes, true).length;
+  const storedBytes = (bytes: Buffer): number => compress(Compression.Zstd, bytes).length;
   let inPieces = 0;
   for (let at = 0; at < sample.length; at += SMALL_BYTES)
     inPieces += storedBytes(sample.subarray(at, at + SMALL_BYTES));
