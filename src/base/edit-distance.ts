@@ -1,5 +1,5 @@
 /** The fewest characters to insert, delete, replace, or swap with their neighbour (optimal string alignment). */
-export function editDistance(a: string, b: string): number {
+export function editDistance(a: ArrayLike<string>, b: ArrayLike<string>): number {
   let before: number[] = [];
   let last = Array.from({ length: b.length + 1 }, (_, at) => at);
   for (let i = 1; i <= a.length; i++) {

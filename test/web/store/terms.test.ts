@@ -162,8 +162,8 @@ for (let seed = firstSeed(); seed < firstSeed() + seedCount(2); seed++) {
     assert.ok(blockCount > 5);
     for (let round = 0; round < 15; round++) {
       const [asked, edits] = [word(), dice.below(3)];
-      const prefix = asked.slice(0, dice.pick([0, 0, 1, 2]));
-      const similar = all.filter((each) => each.startsWith(prefix) && editDistance(asked, each) <= edits);
+      const prefix = [...asked].slice(0, dice.pick([0, 0, 1, 2])).join('');
+      const similar = all.filter((each) => each.startsWith(prefix) && editDistance([...asked], [...each]) <= edits);
       assert.deepEqual(accepted(similarTerms(asked, edits, prefix)), similar, `${asked}~${edits}`);
       // The last has more states than an automaton keeps.
       const source =

@@ -51,27 +51,29 @@ export function similarClause(
   fuzziness: Fuzziness,
   { scoring, analyzer }: QueryContext,
 ): Clause {
-  const editsMax = word.length > LENGTH_MAX ? 0 : fuzziness.editsFor([...word].length);
-  const prefix = word.slice(0, fuzziness.prefixLength);
+  const letters = [...word];
+  const editsMax = word.length > LENGTH_MAX ? 0 : fuzziness.editsFor(letters.length);
+  const prefix = letters.slice(0, fuzziness.prefixLength).join('');
   const known = new Map<string, number>();
   const editsOf = (found: string): number => {
     if (found === word) return 0;
-    if (editsMax === 0 || Math.abs(found.length - word.length) > editsMax || !found.startsWith(prefix))
+    // An edit changes the length by at most two UTF-16 units.
+    if (editsMax === 0 || Math.abs(found.length - word.length) > 2 * editsMax || !found.startsWith(prefix))
       return editsMax + 1;
     // Each character that the word lacks needs an edit, which rules out most texts quickly.
-    for (let at = 0, foreign = 0; at < found.length; at++)
-      if (!word.includes(found[at]!) && ++foreign > editsMax) return editsMax + 1;
+    let foreign = 0;
+    for (const letter of found) if (!word.includes(letter) && ++foreign > editsMax) return editsMax + 1;
     const before = known.get(found);
     if (before !== undefined) return before;
     if (known.size >= KNOWN_MAX) known.clear();
-    const edits = editDistance(word, found);
+    const edits = editDistance(letters, [...found]);
     known.set(found, edits);
     return edits;
   };
   const isSimilar = (found: string): boolean =>
     (field.isKeyword || !isMarkCode(found.charCodeAt(0))) && editsOf(found) <= editsMax;
   const likeness = (found: string): number =>
-    found === word ? 1 : Math.max(0, 1 - editsOf(found) / Math.min(found.length, word.length));
+    found === word ? 1 : Math.max(0, 1 - editsOf(found) / Math.min([...found].length, letters.length));
   const marks = [
     field.isKeyword ? { field, isMarked: () => false, isWhole: isSimilar } : { field, isMarked: isSimilar },
   ];

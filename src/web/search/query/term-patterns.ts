@@ -123,37 +123,35 @@ interface EditState {
 }
 
 /** The terms that begin with the prefix, and whose `editDistance` from the word is at most `editsMax`. */
-export function similarTerms(word: string, editsMax: number, prefix: string): TermPattern<EditState> {
+export function similarTerms(text: string, editsMax: number, beginning: string): TermPattern<EditState> {
+  const [word, prefix] = [[...text], [...beginning]];
   const tooFar = editsMax + 1;
-  const step = ({ row: last, swaps, depth }: EditState, unit: string): EditState | undefined => {
-    if (depth < prefix.length && unit !== prefix[depth]) return undefined;
+  const step = ({ row: last, swaps, depth }: EditState, letter: string): EditState | undefined => {
+    if (depth < prefix.length && letter !== prefix[depth]) return undefined;
     const row = [Math.min(tooFar, last[0]! + 1)];
     for (let at = 1; at <= word.length; at++) {
-      const swapped = unit === word[at - 2] ? swaps[at]! : tooFar;
-      const replaced = last[at - 1]! + Number(unit !== word[at - 1]);
+      const swapped = letter === word[at - 2] ? swaps[at]! : tooFar;
+      const replaced = last[at - 1]! + Number(letter !== word[at - 1]);
       row.push(Math.min(tooFar, last[at]! + 1, row[at - 1]! + 1, replaced, swapped));
     }
     if (row.every((edits) => edits === tooFar)) return undefined;
     return {
       row,
-      swaps: row.map((_, at) => (at > 1 && unit === word[at - 1] ? Math.min(tooFar, last[at - 2]! + 1) : tooFar)),
+      swaps: row.map((_, at) => (at > 1 && letter === word[at - 1] ? Math.min(tooFar, last[at - 2]! + 1) : tooFar)),
       depth: Math.min(prefix.length, depth + 1),
     };
   };
   const row = Array.from({ length: word.length + 1 }, (_, at) => Math.min(tooFar, at));
   return {
-    key: `similar ${editsMax} ${prefix.length} ${word}`,
-    prefix: prefix.isWellFormed() ? prefix : '',
+    key: `similar ${editsMax} ${prefix.length} ${text}`,
+    prefix: beginning.isWellFormed() ? beginning : '',
     start: { row, swaps: row.map(() => tooFar), depth: 0 },
     after(state, code) {
       if (isMarkCode(code)) return undefined;
-      const units = String.fromCodePoint(code);
-      if (units.length === 1 && !word.includes(units)) {
-        state.afterOther ??= { state: step(state, units) };
-        return state.afterOther.state;
-      }
-      const next = step(state, units[0]!);
-      return units.length === 1 ? next : next && step(next, units[1]!);
+      const letter = String.fromCodePoint(code);
+      if (word.includes(letter)) return step(state, letter);
+      state.afterOther ??= { state: step(state, letter) };
+      return state.afterOther.state;
     },
     accepts: ({ row, depth }) => depth === prefix.length && row[word.length]! <= editsMax,
     nameOf: ({ row, swaps, depth }) => `${depth} ${row.join('')} ${swaps.join('')}`,
