@@ -7,6 +7,7 @@ import { ANSWERS } from './answer-schemas.ts';
 import { timeIn } from './bulk/bulk-lines.ts';
 import { Documents } from './bulk/documents.ts';
 import { IndexTargets } from './bulk/index-targets.ts';
+import { withinDays } from './days.ts';
 import { sendJson } from './elastic.ts';
 import { requestBody } from './search-parameters.ts';
 
@@ -34,7 +35,8 @@ export function documentRoutes(app: FastifyInstance, engine: SearchEngine): void
   ): Promise<{ source: string; offset: number } | undefined> => {
     const { services, query } = reply.request as FastifyRequest<{ Querystring: Readonly<Record<string, string>> }>;
     const { realtime: _, refresh: __, ...filter } = query;
-    const search = await engine.prepare(services, topic, requestBody(filter, { query: { ids: { values: [id] } } }));
+    const body = await withinDays(services, topic, requestBody(filter, { query: { ids: { values: [id] } } }));
+    const search = await engine.prepare(services, topic, body);
     await engine.run(search, disconnectSignal(reply));
     const { running } = search;
     const { hits } = running.findings();

@@ -175,3 +175,30 @@ test('the store marks records without a query, and damaged marks are made again'
   await store.send('large', [withId('5000', 2)]);
   assert.equal(await count(), 149_000);
 });
+
+test('a document is read from the day that its index names, and a refused action keeps its id', async () => {
+  for (const day of [1, 2]) await statuses(`dated-2027.01.0${day}`, [index('a', day)]);
+  const found = async (day: number) => (await store.ask(`/dated-2027.01.0${day}/_doc/a`))._source?.v;
+  assert.deepEqual([await found(1), await found(2), await found(3)], [1, 2, undefined]);
+  const [refused] = await store.bulk('dated-daily', [{ delete: { _index: 'other', _id: 'a' } }]);
+  assert.deepEqual([refused.status, refused._index, refused._id], [400, 'other', 'a']);
+});
+
+test('a letter beyond U+FFFF is one edit of a fuzzy word, with and without the store', async () => {
+  const words = ['𐐨𐐩𐐪', '𐐨𐐪', '𐐪𐐩𐐨𐐫'];
+  await store.bulk(
+    'letters',
+    words.flatMap((m, _id) => [{ index: { _id } }, { m }]),
+  );
+  for (const round of [0, 1]) {
+    if (round === 1) await store.covers('letters');
+    const { answer } = await store.search('letters', {
+      sort: '_id',
+      query: { fuzzy: { m: { value: '𐐨𐐪𐐩', fuzziness: 1 } } },
+    });
+    assert.deepEqual(
+      answer.hits.hits.map(({ _id }: { _id: string }) => _id),
+      ['0', '1'],
+    );
+  }
+});

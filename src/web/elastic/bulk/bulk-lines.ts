@@ -99,19 +99,27 @@ function actionName(line: Buffer): string | undefined {
 function readAction(line: Buffer): Action {
   const name = actionName(line);
   if (name === undefined) return NO_ACTION;
-  const refused = (reason: string): Action => ({ name, refusal: refusal(reason) });
-  if (name === 'update' || name === 'delete')
-    return refused(`[${name}] is not supported, because records never change: send the whole document with [index]`);
   const parsed = line.length > ACTION_BYTES_MAX ? undefined : parsedLine(line);
   // Elasticsearch 8 ignores what follows the action in its line, such as winston's count of attempts.
   const options = isObject(parsed) ? parsed[name] : undefined;
-  if (!isObject(options)) return refused(`the action is malformed: write it as {"${name}":{"_index":"logs"}}`);
+  if (!isObject(options))
+    return { name, refusal: refusal(`the action is malformed: write it as {"${name}":{"_index":"logs"}}`) };
   const { _index: index, _id: id, routing, pipeline, require_alias: alias, ...others } = options;
+  if ([index, id, routing, pipeline].some((value) => isObject(value) || Array.isArray(value)))
+    return { name, refusal: refusal('[_index], [_id], [routing] and [pipeline] must be texts') };
+  const refused = (reason: string): Action => ({
+    name,
+    index: textOf(index),
+    id: textOf(id),
+    refusal: refusal(reason),
+  });
+  if (name === 'update' || name === 'delete') {
+    const remedy = name === 'update' ? 'send the whole document with [index]' : 'retention deletes documents';
+    return refused(`[${name}] is not supported, because records never change: ${remedy}`);
+  }
   for (const [option, value] of Object.entries(others))
     if (value !== null && value !== false && !WITHOUT_MEANING.has(option))
       return refused(`[${name}] does not support [${option}]`);
-  if ([index, id, routing, pipeline].some((value) => isObject(value) || Array.isArray(value)))
-    return refused('[_index], [_id], [routing] and [pipeline] must be texts');
   return {
     name,
     index: textOf(index),

@@ -77,7 +77,7 @@ export class Options {
   only(name: string, ...values: readonly (string | number | boolean)[]): void {
     const value = this.string(name);
     if (value !== undefined && !values.some((each) => String(each) === value))
-      throw new SearchError(`[${this.#place}] supports no [${name}] but ${values.join(', ')}`);
+      throw new SearchError(`[${this.#place}] supports [${name}] only as ${values.join(' or ')}`);
   }
 
   /** Refuses the options that were not read, except `harmless`. */
