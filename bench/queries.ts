@@ -33,36 +33,43 @@ const { values: options, positionals } = parseArgs({
 });
 const records = Number(options.records);
 
-/** Writes the records to the topic `t`. With a file, also to that as JSON lines, and to OpenSearch. */
-async function load({ record, schema, encode }: DataSet, port: number, file?: string): Promise<void> {
+/** Creates the topic `t`. `mark` is what begins each of its values. */
+async function createTopic({ schema }: DataSet, { port, url }: MeasuredNode) {
   const kafka = new KafkaClient([{ host: '127.0.0.1', port }]);
   const settings = [['searchable', String(options.scan !== true)]] as const;
   await createTopics(kafka, [{ name: 't', partitions: PARTITIONS, replicationFactor: 1, settings }]);
-  const registered = schema && (await ask(`http://127.0.0.1:${port + 2_000}/subjects/t-value/versions`, schema));
-  const mark = registered === undefined ? Buffer.alloc(0) : Buffer.of(0, 0, 0, 0, registered.id);
+  const registered = schema && (await ask(`${url}/subjects/t-value/versions`, schema));
+  return { kafka, mark: registered === undefined ? Buffer.alloc(0) : Buffer.of(0, 0, 0, 0, registered.id) };
+}
+
+/** Writes the same random records to each node, to a file of JSON lines, and to OpenSearch. */
+async function load(set: DataSet, nodes: readonly MeasuredNode[], file: string): Promise<void> {
+  const topics = await Promise.all(nodes.map((node) => createTopic(set, node)));
   for (let first = 0; first < records; first += BATCH_RECORDS * PARTITIONS) {
     const all = Array.from({ length: Math.min(BATCH_RECORDS * PARTITIONS, records - first) }, (_, at) =>
-      record(first + at),
+      set.record(first + at),
     );
-    if (file !== undefined) appendFileSync(file, all.map((each) => `${JSON.stringify(each)}\n`).join(''));
-    const inputs = all.map((each, at) => ({
-      key: Buffer.from(`k${first + at}`),
-      value: Buffer.concat([mark, encode(each)]),
-      timestamp: Date.now(),
-    }));
-    await Promise.all(
-      [...Map.groupBy(inputs, (_, at) => at % PARTITIONS)].map(([partition, own]) =>
-        sendRecords(kafka, { topic: 't', partition }, own),
-      ),
-    );
-    if (OPENSEARCH === undefined || file === undefined) continue;
+    appendFileSync(file, all.map((each) => `${JSON.stringify(each)}\n`).join(''));
+    for (const { kafka, mark } of topics) {
+      const inputs = all.map((each, at) => ({
+        key: Buffer.from(`k${first + at}`),
+        value: Buffer.concat([mark, set.encode(each)]),
+        timestamp: Date.now(),
+      }));
+      await Promise.all(
+        [...Map.groupBy(inputs, (_, at) => at % PARTITIONS)].map(([partition, own]) =>
+          sendRecords(kafka, { topic: 't', partition }, own),
+        ),
+      );
+    }
+    if (OPENSEARCH === undefined) continue;
     const { errors } = await ask(
       `${OPENSEARCH}/t/_bulk?filter_path=errors`,
       all.map((each) => `{"index":{}}\n${JSON.stringify(each)}\n`).join(''),
     );
     equal(errors, false, 'errors of OpenSearch');
   }
-  kafka.close();
+  for (const { kafka } of topics) kafka.close();
 }
 
 async function searchRows(url: string, { search, shown }: Query, n: number): Promise<unknown[][]> {
@@ -97,18 +104,17 @@ async function timesOf(sides: readonly ((n: number) => Promise<unknown[][]>)[], 
 }
 
 async function measure(name: string, set: DataSet, node: MeasuredNode, beside?: MeasuredNode): Promise<void> {
-  const { url, port, folder } = node;
+  const { url, folder } = node;
   if (OPENSEARCH !== undefined)
     await ask(
       `${OPENSEARCH}/t`,
       { settings: { number_of_shards: 2, number_of_replicas: 0, refresh_interval: -1 } },
       'PUT',
     );
-  await load(set, port, join(folder, 'rows.json'));
+  const nodes = beside === undefined ? [node] : [node, beside];
+  await load(set, nodes, join(folder, 'rows.json'));
   if (OPENSEARCH !== undefined)
     for (const step of ['_refresh', '_forcemerge', '_flush']) await ask(`${OPENSEARCH}/t/${step}`);
-  if (beside !== undefined) await load(set, beside.port);
-  const nodes = beside === undefined ? [node] : [node, beside];
   for (const each of options.scan === true ? [] : nodes)
     await until(3_600_000, 'the index', async () => (await each.lag()) === 0);
   console.log(`\n${name}: ${records} records in ${(await settled(node.cpuSeconds)).toFixed(0)} CPU seconds`);
