@@ -1,7 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { unneededParts } from '../../src/server/node/part-sweep.ts';
+import { setImmediate } from 'node:timers/promises';
+import { silentLogger } from '../../src/base/index.ts';
+import { memoryStore } from '../../src/object-store/index.ts';
+import { sweepParts, unneededParts } from '../../src/server/node/part-sweep.ts';
 import { PURGE_MS, parsePartKey, partObject } from '../../src/web/api/index.ts';
+import { ManualClock } from '../log/manual-clock.ts';
 import { fc } from '../support/fast-check.ts';
 
 const [NOW_MS, PATIENCE_MS] = [10 * PURGE_MS, 1_000];
@@ -61,4 +65,25 @@ test('the remaining parts have all offsets, and each has one that the others lac
       for (const each of kept) assert.ok(offsetsOf(kept.filter((other) => other !== each)).size < offsetsOf(all).size);
     }),
   );
+});
+
+test('a node sweeps a minute after it has taken the lead, and then every 30 minutes', async (t) => {
+  const [clock, store] = [new ManualClock(NOW_MS), memoryStore()];
+  for (const { key } of [object(0, 10), object(10, 20), object(20, 30)]) await store.put(key, Buffer.alloc(1));
+  const wanted = { from: 10, to: 30 };
+  const partitions = () => [{ prefix: 't/parts/', wanted: () => wanted, confirmLeadership: async () => true }];
+  const task = sweepParts({ store, partitions, orphanSearchMs: () => 86_400_000, clock, logger: silentLogger });
+  t.after(() => task.close());
+  const leftAfter = async (minutes: number): Promise<number> => {
+    for (let minute = 0; minute <= minutes; minute++) {
+      clock.advance(minute === 0 ? 0 : 60_000);
+      await setImmediate();
+    }
+    const keys: string[] = [];
+    for await (const { key } of store.list('t/parts/')) keys.push(key);
+    return keys.length;
+  };
+  assert.equal(await leftAfter(1), 2);
+  wanted.from = 20;
+  assert.deepEqual([await leftAfter(29), await leftAfter(1)], [2, 1]);
 });

@@ -40,12 +40,14 @@ export function sweepParts(options: PartSweepOptions): IntervalTask {
   const { clock, logger, orphanSearchMs } = options;
   /** By prefix. An entry outlasts a short loss of the leadership, so that frequent elections delay no deletion. */
   const known = new Map<string, Times & { readonly ledMs: number }>();
+  const intervalMs = (): number => Math.min(CHECK_MS, orphanSearchMs());
   const run = async (signal: AbortSignal): Promise<void> => {
     const paceMs = Math.min(SWEEP_MS, orphanSearchMs());
     for (const partition of [...options.partitions()]) {
       if (signal.aborted) return;
       const [{ prefix }, { from, to }, nowMs] = [partition, partition.wanted(), clock.monotonicMs()];
-      let { sweptMs, usedMs }: Times = known.get(prefix) ?? { sweptMs: nowMs, usedMs: nowMs };
+      // A new leader does not know when the last sweep was, so one is due at its next check.
+      let { sweptMs, usedMs }: Times = known.get(prefix) ?? { sweptMs: nowMs + intervalMs() - paceMs, usedMs: nowMs };
       if (from < to) usedMs = nowMs;
       if (nowMs - sweptMs >= (sweptMs - usedMs < LATE_UPLOADS_MS ? paceMs : orphanSearchMs()))
         try {
@@ -59,7 +61,6 @@ export function sweepParts(options: PartSweepOptions): IntervalTask {
     }
     for (const [prefix, { ledMs }] of known) if (clock.monotonicMs() - ledMs > LATE_UPLOADS_MS) known.delete(prefix);
   };
-  const intervalMs = (): number => Math.min(CHECK_MS, orphanSearchMs());
   // A request to the store must not delay the stop of the node.
   const untilAbort = (signal: AbortSignal): Promise<void> =>
     new Promise((resolve) => {
