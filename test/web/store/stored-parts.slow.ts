@@ -336,3 +336,20 @@ test('stubs go when the topic is compacted or leaves the store, and outlast a sn
   await leader.settle({ builds: false });
   assert.deepEqual(readdirSync(leader.folder), []);
 });
+
+test('an object that has given wrong bytes once is used again after the hourly listing', async (t) => {
+  const { bucket } = await uploaded(t);
+  const other = replica(t, bucket);
+  await other.settle({ builds: false });
+  const key = [...bucket.objects.keys()].sort()[5]!;
+  const bytes = bucket.objects.get(key)!;
+  bucket.objects.set(key, Buffer.alloc(bytes.length));
+  await other.count();
+  bucket.objects.set(key, bytes);
+  await other.settle({ builds: false });
+  assert.deepEqual(await other.count(), [RECORDS - PART_ROWS, PART_ROWS]);
+  const now = performance.now.bind(performance);
+  t.mock.method(performance, 'now', () => now() + 3_600_000);
+  await other.settle({ builds: false });
+  assert.deepEqual(await other.count(), [RECORDS, 0]);
+});

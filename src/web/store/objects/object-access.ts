@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { Limiter } from '../../../base/index.ts';
 import type { ObjectStore } from '../../../object-store/index.ts';
 import type { WebHost } from '../../api/index.ts';
@@ -5,6 +6,8 @@ import type { WebHost } from '../../api/index.ts';
 const READS_MAX = 48;
 /** A range that takes longer counts as a failure of the store: a search has 25 s. */
 const READ_MS = 10_000;
+/** The time for finding the size of an object whose range was refused. */
+const SIZE_MS = 2_000;
 /** After a failure, reads fail at once for this long, so that each search does not wait for the retries again. */
 const PAUSE_MS = 2_000;
 const WARNING_MS = 60_000;
@@ -64,8 +67,10 @@ export class ObjectAccess {
   #failedMs = Number.NEGATIVE_INFINITY;
   #warnedMs = Number.NEGATIVE_INFINITY;
 
-  constructor(host: Pick<WebHost, 'config' | 'logger'>) {
+  /** `store` replaces the configured one. */
+  constructor(host: Pick<WebHost, 'config' | 'logger'>, store?: ObjectStore) {
     this.#host = host;
+    this.#store = store && Promise.resolve(store);
   }
 
   async close(): Promise<void> {
@@ -90,7 +95,7 @@ export class ObjectAccess {
       return await (await this.#open()).get(key, { from, to }, AbortSignal.timeout(READ_MS));
     } catch (error) {
       if (reasonOf(error) === 'missing') return 'missing';
-      if (reasonOf(error) === 'invalid') return 'damaged';
+      if (reasonOf(error) === 'invalid' && (await this.#endsBefore(key, from))) return 'damaged';
       this.#failedMs = performance.now();
       if (this.#failedMs - this.#warnedMs < WARNING_MS) return 'down';
       this.#warnedMs = this.#failedMs;
@@ -98,6 +103,15 @@ export class ObjectAccess {
       this.#host.logger.warn({ key }, problem);
       return 'down';
     }
+  }
+
+  /** `invalid` is also the reason for unknown answers, such as a proxy's, so only the object's size proves damage. */
+  #endsBefore(key: string, from: number): Promise<boolean> {
+    const ask = async (): Promise<boolean> => {
+      for await (const found of (await this.#open()).list(key)) return found.key === key && found.sizeBytes <= from;
+      return false;
+    };
+    return Promise.race([ask().catch(() => false), sleep(SIZE_MS, false, { ref: false })]);
   }
 }
 

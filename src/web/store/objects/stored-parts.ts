@@ -11,6 +11,8 @@ import { batchCrcAt, SameHistory } from './same-history.ts';
 
 /** All objects of a partition are listed this often, which finds the deleted ones. */
 const FULL_LISTING_MS = 3_600_000;
+/** A refusal can be wrong, as after bytes were damaged on the way. The first listing after this time ends it. */
+const REFUSED_MS = 600_000;
 /** The pauses between listings for parts that the leader has yet to upload, and after errors. They double. */
 const [PAUSE_MS_MIN, PAUSE_MS_MAX] = [1_000, 60_000];
 /** The number of descriptions that are loaded together, and their assumed size. */
@@ -36,8 +38,8 @@ export class StoredParts {
   /** By key. Undefined before the first listing. */
   #listed: Map<string, PartObject> | undefined;
   #usable: ObjectList | undefined;
-  /** The keys of objects that are damaged, outdated or of another history. */
-  #refused = new Set<string>();
+  /** The keys of objects that are damaged, outdated or of another history, with the time of the refusal. */
+  readonly #refused = new Map<string, number>();
   /** The parts whose last batch cannot be read. They are built again for an upload when they have left the disk. */
   readonly #skipped = new WeakSet<KnownPart>();
   #writer = { name: '', epoch: -1 };
@@ -178,7 +180,7 @@ export class StoredParts {
   }
 
   #refuse(key: string): void {
-    this.#refused.add(key);
+    this.#refused.set(key, performance.now());
     this.#usable = undefined;
   }
 
@@ -230,7 +232,8 @@ export class StoredParts {
     const objects = keys.flatMap((key) => parsePartKey(key) ?? []);
     const listed = new Map([...earlier, ...objects.map((each) => [each.key, each] as const)]);
     [this.#listed, this.#usable] = [listed, undefined];
-    this.#refused = this.#refused.intersection(listed);
+    for (const [key, sinceMs] of this.#refused)
+      if (!listed.has(key) || startMs - sinceMs >= REFUSED_MS) this.#refused.delete(key);
     // A stub that was copied from the leader meanwhile can be newer than the listing.
     const isGone = ({ object, addedMs }: KnownPart): boolean =>
       object !== undefined && object.key >= keyBefore(prefix, first) && !listed.has(object.key) && addedMs < startMs;
