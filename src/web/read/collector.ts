@@ -33,6 +33,8 @@ export interface Collected<Result> {
   readonly result: Result;
   /** The offsets that are left to a scan. */
   readonly rest: readonly ScanRange[];
+  /** Those of them for which this node has no part, so that another replica may do better. */
+  readonly unindexed: readonly ScanRange[];
   /** The numbers of offsets that came from parts, and from the log. */
   readonly indexedRecords: number;
   readonly scannedRecords: number;

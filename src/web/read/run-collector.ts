@@ -63,7 +63,7 @@ export async function runCollector<Task, Result>(
         scannedRecords: offsetCount(scanned),
         scannedBytes,
       };
-      return { result: collector.result(), rest, ...counts, unresolved };
+      return { result: collector.result(), rest, unindexed: restOf(rest, reader.parts), ...counts, unresolved };
     } catch (error) {
       const isRefusal = (error as { statusCode?: number }).statusCode !== undefined;
       if (error instanceof StoreIsDown) {

@@ -123,19 +123,16 @@ async function sharesOf<Result>(
     partitions.length > 0 || offsetCount(ranges) <= SHORT_OFFSETS
       ? inPool(pool, { facts, user: user?.name }, { ...read, ranges }, isDivided, signal)
       : [{ ranges, collected: undefined }];
-  const isDivided = mayShare !== undefined;
-  let shares = await readWhereStored<Result>(read.ranges, {
+  const shares = await readWhereStored<Result>(read.ranges, {
     ownId: facts.nodeId,
     own: new Set(partitions.map(({ partition }) => partition)),
-    isDivided,
+    mayShare,
     // A search must not fail for lack of help.
     nodes: () => host.ownNode.ask('searchNodes', { topic, topicId }).catch(() => []),
-    here: (ranges) => here(ranges, isDivided),
-    there: (nodeId, ranges) =>
+    here,
+    there: (nodeId, ranges, isDivided) =>
       host.shared.get(sharedPeerReads).read(nodeId, user, { ...read, ranges }, isDivided, signal),
   });
-  const results = shares.flatMap(({ collected }) => (collected ? [collected.result] : []));
-  if (results.length > 1 && mayShare?.(results) === false) shares = await here(read.ranges, false);
   return shares.map(({ ranges, collected }) => ({
     ranges,
     collected: collected && isUsable?.(collected.result) !== false ? collected : undefined,

@@ -10,10 +10,13 @@ const RANGES = [
 ];
 
 async function sharesOf(idleThreads: number, mayShare?: () => boolean) {
-  const pool = { idleThreads, attempt: async ({ ranges }: { ranges: unknown }) => ({ result: ranges, rest: [] }) };
+  const pool = {
+    idleThreads,
+    attempt: async ({ ranges }: { ranges: unknown }) => ({ result: ranges, rest: [], unindexed: [] }),
+  };
   const read = { ranges: RANGES, partitions: [{}], program: new URL('file:///'), mayShare };
   return readWhole(
-    { node: { facts: {} }, host: { ownNode: { ask: async () => [] } } } as never,
+    { node: { facts: { nodeId: 1 } }, host: { ownNode: { ask: async () => [] } } } as never,
     pool as never,
     read as never,
     new AbortController().signal,

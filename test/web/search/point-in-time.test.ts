@@ -70,7 +70,12 @@ test('pages by _doc have each match once, and together read the topic a few time
 
 test('a page is scanned if the store has lost one of its hits to a deletion', async (t) => {
   const findings = { total: 1, scoreMax: 0, hits: [], aggregations: [], aggregationBytes: 0, lacksHits: true };
-  t.mock.method(ReadPool.prototype, 'attempt', async () => ({ result: findings, rest: [], indexedRecords: 400 }));
+  t.mock.method(ReadPool.prototype, 'attempt', async () => ({
+    result: findings,
+    rest: [],
+    unindexed: [],
+    indexedRecords: 400,
+  }));
   assert.equal((await post('/_search', { pit: { id: await open('logs') } })).body.hits.hits.length, 10);
   assert.equal((await post('/logs/_search?scroll=1m', { sort: 'n' })).body.hits.hits.length, 10);
 });

@@ -125,6 +125,7 @@ export function restOf(ranges: readonly ScanRange[], covered: readonly ScanRange
     const rest: ScanRange[] = [];
     let next = from;
     for (const each of (byPartition.get(partition) ?? []).sort((a, b) => a.from - b.from)) {
+      if (each.from >= to) break;
       if (each.from > next) rest.push({ partition, from: next, to: each.from });
       next = Math.max(next, each.to);
     }
