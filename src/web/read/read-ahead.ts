@@ -43,7 +43,14 @@ class NotLoaded extends Error {
 
 class TooLong extends Error {}
 
+/** The memory that a part has asked for. A part that is `due` gets it in any case, and one that is `passed` needs no more. */
+interface Claim {
+  sizeBytes: number;
+  state: 'ahead' | 'due' | 'passed';
+}
+
 interface Loading {
+  readonly claim: Claim;
   readonly bytes: ObjectBytes;
   readonly sections: Sections;
   /** The sections that its rehearsal has read. */
@@ -78,6 +85,8 @@ export class ReadAhead implements Disposable {
   /** The sections that the collector has read of the last part, besides those of the rehearsal. */
   #further: ReadonlySet<string> = new Set();
   #isDisposed = false;
+  /** Resolves when the collector opens its next part. */
+  #moved = Promise.withResolvers<void>();
 
   /** `bytesMax`: for all reads of the thread. */
   constructor(isStopped: () => boolean, bytesMax: number) {
@@ -90,7 +99,7 @@ export class ReadAhead implements Disposable {
     this.#plan = { ...plan, parts: plan.parts.filter(({ summary }) => summary.object !== undefined) };
     this.#places = new Map(this.#plan.parts.map((part, at) => [part, at]));
     [this.#counts, this.#rehearsals, this.#further] = [new Map(), 0, new Set()];
-    this.#loading.clear();
+    for (const part of this.#loading.keys()) this.#pass(part);
   }
 
   /**
@@ -99,8 +108,11 @@ export class ReadAhead implements Disposable {
    */
   async open(part: UsablePart): Promise<(<Result>(work: () => Result) => Result) | undefined> {
     const own = this.#loading.get(part) ?? this.#begin(part);
+    own.claim.state = 'due';
     this.#advance(part, own);
     this.#loading.delete(part);
+    this.#moved.resolve();
+    this.#moved = Promise.withResolvers();
     const done = own.done.then(() => true);
     while (!(await Promise.race([done, sleep(STOP_CHECK_MS, false, { ref: false })])))
       if (this.#isStopped()) return undefined;
@@ -129,7 +141,7 @@ export class ReadAhead implements Disposable {
   #advance(part: UsablePart, own: Loading): void {
     const { parts, isWanted } = this.#plan;
     const place = this.#places.get(part) ?? parts.length;
-    for (const other of this.#loading.keys()) if (this.#places.get(other)! < place) this.#loading.delete(other);
+    for (const other of this.#loading.keys()) if (this.#places.get(other)! < place) this.#pass(other);
     const count = Math.min(this.#window, this.#bytesMax / activeCount / this.#partBytes);
     for (let [at, left] = [place + 1, count - 1]; at < parts.length && left >= 1; at++) {
       const next = parts[at]!;
@@ -145,15 +157,33 @@ export class ReadAhead implements Disposable {
     for (const each of new Set([own, ...this.#loading.values()])) this.#loadFurther(each);
   }
 
+  #pass(part: UsablePart): void {
+    this.#loading.get(part)!.claim.state = 'passed';
+    this.#loading.delete(part);
+  }
+
+  /** Waits for memory first, since a part can need far more than those before it. False if it is no longer needed. */
+  async #load({ bytes, claim }: Pick<Loading, 'bytes' | 'claim'>, ranges: readonly ByteRange[]): Promise<boolean> {
+    const sizeBytes = ranges.reduce((sum, { from, to }) => sum + to - from, 0);
+    const claimedBytes = (): number => this.#loading.values().reduce((sum, each) => sum + each.claim.sizeBytes, 0);
+    while (claim.state === 'ahead' && claimedBytes() + sizeBytes > this.#bytesMax / activeCount)
+      await this.#moved.promise;
+    if (claim.state === 'passed' || this.#isStopped()) return false;
+    claim.sizeBytes += sizeBytes;
+    await bytes.load(ranges);
+    return true;
+  }
+
   #begin(listed: UsablePart): Loading {
     const present = presentPart(listed);
     // A part that has returned to the disk needs no loading.
     const part = present.summary.object === undefined ? listed : present;
     const [bytes, sections] = [ObjectBytes.of(part.summary.object!.key), new Sections(describePart(part.path))];
     const rehearsed = new Set<string>();
-    const goesOn = this.#rehearse(part, { bytes, sections, rehearsed });
+    const claim: Claim = { sizeBytes: 0, state: 'ahead' };
+    const goesOn = this.#rehearse(part, { bytes, claim, sections, rehearsed });
     goesOn.catch(() => {});
-    const loading = { bytes, sections, rehearsed, goesOn, further: new Set<string>(), done: goesOn };
+    const loading = { bytes, claim, sections, rehearsed, goesOn, further: new Set<string>(), done: goesOn };
     this.#loading.set(listed, loading);
     return loading;
   }
@@ -163,19 +193,20 @@ export class ReadAhead implements Disposable {
     if (loading.further === further) return;
     loading.further = further;
     loading.done = loading.done.then(async () => {
-      if ((await loading.goesOn) && !this.#isStopped()) await loading.bytes.load(loading.sections.rangesOf(further));
+      if (await loading.goesOn) await this.#load(loading, loading.sections.rangesOf(further));
     });
     loading.done.catch(() => {});
   }
 
   async #rehearse(
     part: UsablePart,
-    { bytes, sections, rehearsed }: Pick<Loading, 'bytes' | 'sections' | 'rehearsed'>,
+    { bytes, claim, sections, rehearsed }: Pick<Loading, 'bytes' | 'claim' | 'sections' | 'rehearsed'>,
   ): Promise<boolean> {
     const rehearsal = this.#plan.rehearsalOf?.(part);
     if (rehearsal === undefined) return true;
     const counts = this.#counts;
-    await bytes.load(sections.rangesOf(counts.keys().filter((name) => counts.get(name)! > this.#rehearsals / 2)));
+    const usual = counts.keys().filter((name) => counts.get(name)! > this.#rehearsals / 2);
+    if (!(await this.#load({ bytes, claim }, sections.rangesOf(usual)))) return true;
     const onRead = (range: ByteRange, isLoaded: boolean): void => {
       const name = sections.nameOf(range);
       if (name !== undefined) rehearsed.add(name);
@@ -198,7 +229,7 @@ export class ReadAhead implements Disposable {
         const { from, to } = error.range;
         const isWalk = from >= last.from && from - last.to <= WALK_BYTES;
         last = { from, to: isWalk ? Math.min(sections.end, to + 2 * (last.to - last.from)) : to };
-        await bytes.load([last]);
+        if (!(await this.#load({ bytes, claim }, [last]))) break;
       }
     }
     return true;

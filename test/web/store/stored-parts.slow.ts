@@ -5,10 +5,18 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { PURGE_MS, parsePartKey } from '../../../src/web/api/index.ts';
+import { ReadAhead } from '../../../src/web/read/read-ahead.ts';
 import { type Findings, mergeFindings } from '../../../src/web/search/collect/tally.ts';
 import { compileRequest } from '../../../src/web/search/request/search-request.ts';
 import type { PartitionIndex } from '../../../src/web/store/follower/partition-index.ts';
-import { useObjects } from '../../../src/web/store/index.ts';
+import {
+  describePart,
+  eachShape,
+  ObjectBytes,
+  type UsablePart,
+  usableParts,
+  useObjects,
+} from '../../../src/web/store/index.ts';
 import type { ObjectRange } from '../../../src/web/store/objects/object-access.ts';
 import { MemoryLog } from '../search/support/memory-log.ts';
 
@@ -352,4 +360,28 @@ test('an object that has given wrong bytes once is used again after the hourly l
   t.mock.method(performance, 'now', () => now() + 3_600_000);
   await other.settle({ builds: false });
   assert.deepEqual(await other.count(), [RECORDS, 0]);
+});
+
+test('a large column after small reads is loaded only for as many parts as the memory allows', async (t) => {
+  const { bucket, leader } = await uploaded(t);
+  evictAll(leader.index);
+  const tools = { fingerprintOf: async () => '', onInvalid: () => assert.fail() };
+  const parts = await usableParts([leader.log.partition], [{ partition: 0, from: 0, to: RECORDS }], tools);
+  const largestOf = ({ path }: UsablePart) => {
+    const { shape, object } = describePart(path);
+    const chunks = [...eachShape(shape)].flatMap(([, { columns }]) => Object.values(columns));
+    const { at, length } = chunks.reduce((a, b) => (b.length > a.length ? b : a));
+    return { from: object!.dataAt + at, to: object!.dataAt + at + length };
+  };
+  const { from, to } = largestOf(parts[0]!);
+  const bytesMax = 2.5 * (to - from);
+  using ahead = new ReadAhead(() => false, bytesMax);
+  ahead.expect({ parts });
+  for (const part of parts.slice(0, 3)) (await ahead.open(part))!(() => {});
+  for (const [done, part] of parts.slice(3).entries()) {
+    (await ahead.open(part))!(() => ObjectBytes.of(part.summary.object!.key).read(largestOf(part)));
+    await setImmediate();
+    assert.ok(bucket.reads.keys.size <= done + 1 + 2, `${bucket.reads.keys.size} parts are loaded after ${done + 1}`);
+  }
+  assert.deepEqual([bucket.reads.keys.size, bucket.reads.blocking], [parts.length - 3, 1]);
 });
