@@ -18,6 +18,7 @@ import {
   useObjects,
 } from '../../../src/web/store/index.ts';
 import type { ObjectRange } from '../../../src/web/store/objects/object-access.ts';
+import { ObjectList } from '../../../src/web/store/objects/object-list.ts';
 import { MemoryLog } from '../search/support/memory-log.ts';
 
 const [PART_ROWS, RECORDS] = [100, 1_200];
@@ -384,4 +385,21 @@ test('a large column after small reads is loaded only for as many parts as the m
     assert.ok(bucket.reads.keys.size <= done + 1 + 2, `${bucket.reads.keys.size} parts are loaded after ${done + 1}`);
   }
   assert.deepEqual([bucket.reads.keys.size, bucket.reads.blocking], [parts.length - 3, 1]);
+});
+
+test('the list of objects is made again only when the partition changes for them', async (t) => {
+  const { bucket, leader } = await uploaded(t);
+  const { mock } = t.mock.method(ObjectList.prototype, 'copyOf');
+  const lists = () => [...new Set(mock.calls.map((call) => call.this as ObjectList))];
+  for (let round = 0; round < 3; round++) {
+    leader.log.append([recordOf(RECORDS + round)]);
+    await leader.settle({ builds: false });
+  }
+  assert.deepEqual(
+    lists().map(({ all, spans }) => [all.length, spans]),
+    [[bucket.objects.size, [{ from: 0, to: RECORDS }]]],
+  );
+  leader.log.facts = { ...leader.log.facts, from: 300 };
+  await leader.settle({ builds: false });
+  assert.deepEqual(lists().at(-1)!.spans, [{ from: 300, to: RECORDS }]);
 });

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { isExpired, type PartObject, type SearchablePartition } from '../../api/index.ts';
 import { hasDiverged } from '../parts/names.ts';
 import { FORMAT } from '../parts/part-file.ts';
@@ -16,18 +17,35 @@ export function kindOf({ analyzer }: Pick<SearchablePartition, 'analyzer'>): str
 export class ObjectList {
   /** In the order of their first offsets. */
   readonly all: readonly PartObject[];
+  /** Their offsets, joined and ascending. */
+  readonly spans: readonly Offsets[];
+  readonly #basis: ReturnType<typeof basisOf>;
   readonly #byContent: ReadonlyMap<string, PartObject>;
   /** For each object, the highest end up to it. */
   readonly #reaches: number[] = [];
 
   constructor(listed: Iterable<PartObject>, own: SearchablePartition, nowMs: number) {
-    const [kind, end] = [kindOf(own), Math.min(own.to, own.objects?.to ?? 0)];
+    this.#basis = basisOf(own);
+    const { kind, end } = this.#basis;
     this.all = [...listed]
       .filter((each) => each.kind === kind && each.next <= end)
       .filter((each) => !isExpired(each, own.from, nowMs) && !hasDiverged(own, each))
       .sort((a, b) => a.first - b.first || a.timeMs - b.timeMs);
     this.#byContent = new Map(this.all.map((each) => [contentOf(each), each]));
-    for (const { next } of this.all) this.#reaches.push(Math.max(next, this.#reaches.at(-1) ?? 0));
+    const spans: { from: number; to: number }[] = [];
+    for (const { first, next } of this.all) {
+      const last = spans.at(-1);
+      if (last !== undefined && first <= last.to) last.to = Math.max(last.to, next);
+      else spans.push({ from: first, to: next });
+      this.#reaches.push(spans.at(-1)!.to);
+    }
+    this.spans = spans;
+  }
+
+  /** Whether a new list of the same objects would be equal. A terabyte has 100,000, so that is costly to make. */
+  isCurrent(own: SearchablePartition, nowMs: number): boolean {
+    if (!isDeepStrictEqual(this.#basis, basisOf(own))) return false;
+    return !this.within({ from: own.from, to: own.from }).some((each) => isExpired(each, own.from, nowMs));
   }
 
   /** The object with the same columns at the same places. */
@@ -79,6 +97,11 @@ export class ObjectList {
       (cover.at(-1)?.object.next ?? 0) >= part.next;
     return !isWhole || cover.filter(({ object }) => object.first >= part.first && object.next <= part.next).length > 1;
   }
+}
+
+/** All that a list takes from its partition. */
+function basisOf(own: SearchablePartition) {
+  return { kind: kindOf(own), from: own.from, end: Math.min(own.to, own.objects?.to ?? 0), epochs: own.epochs };
 }
 
 function contentOf({ first, next, checksum }: Pick<PartObject, 'first' | 'next' | 'checksum'>): string {

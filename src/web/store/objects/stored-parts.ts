@@ -59,7 +59,7 @@ export class StoredParts {
     if (own.objects?.mayUpload === true && this.#own.objects?.mayUpload !== true) this.#listAllSoon();
     if (own.objects === undefined) this.#listed = undefined;
     this.#own = own;
-    this.#usable = undefined;
+    if (this.#usable?.isCurrent(own, Date.now()) === false) this.#usable = undefined;
   }
 
   close(): void {
@@ -73,10 +73,10 @@ export class StoredParts {
   }
 
   /** The offsets that need not be indexed, because the store has them or may have them. */
-  expected(): Offsets[] {
+  expected(): readonly Offsets[] {
     const { objects } = this.#own;
     if (objects === undefined) return [];
-    return this.#listed === undefined ? [{ from: 0, to: objects.to }] : this.#list.all.map(offsetsOf);
+    return this.#listed === undefined ? [{ from: 0, to: objects.to }] : this.#list.spans;
   }
 
   /** Whether a part has to wait for another's upload, since it might leave the disk before its own. */
@@ -332,8 +332,4 @@ export class StoredParts {
     this.refuse(stub);
     this.#parts.drop((part) => part === stub);
   }
-}
-
-function offsetsOf({ first, next }: PartObject): Offsets {
-  return { from: first, to: next };
 }
