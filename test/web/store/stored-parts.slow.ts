@@ -403,3 +403,20 @@ test('the list of objects is made again only when the partition changes for them
   await leader.settle({ builds: false });
   assert.deepEqual(lists().at(-1)!.spans, [{ from: 300, to: RECORDS }]);
 });
+
+test('the records of aborted transactions are in no object, also if a marker is its last offset', async (t) => {
+  const bucket = new Bucket();
+  const [leader, other] = [replica(t, bucket, { mayUpload: true }), replica(t, bucket)];
+  for (const { log } of [leader, other])
+    log.aborted = [
+      { from: 250, to: 420 },
+      { from: RECORDS - 30, to: RECORDS },
+    ];
+  await leader.settle();
+  evictAll(leader.index);
+  await other.settle({ builds: false });
+  for (const { count } of [leader, other]) {
+    assert.deepEqual(await count(), [RECORDS - 200, 0]);
+    assert.deepEqual(await count({ match: { text: 'word249 word250 word418 word420 word1180' } }), [2, 0]);
+  }
+});

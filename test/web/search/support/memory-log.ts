@@ -19,6 +19,8 @@ export const NO_SCHEMAS = { byId: async () => undefined };
 export class MemoryLog {
   /** By offset; compaction and aborted transactions leave holes. */
   readonly records: (RecordInput | undefined)[] = [];
+  /** Aborted transactions whose batches are still in the log. The last offset of each is its marker. */
+  aborted: readonly { readonly from: number; readonly to: number }[] = [];
   /** What the leader knows to be committed. */
   known = Number.POSITIVE_INFINITY;
   /** The offset of a batch whose records cannot be decoded. */
@@ -70,7 +72,8 @@ export class MemoryLog {
     const read = async ({ offset }: ReadPosition): Promise<Fetched> => {
       const nextOffset = Math.max(offset, Math.min(this.records.length, this.known));
       const batches = Array.from({ length: nextOffset - offset }, (_, at) => this.#batchAt(offset + at) ?? []).flat();
-      return { offset, bytes: Buffer.concat(batches), aborted: [], nextOffset } as unknown as Fetched;
+      const aborted = this.aborted.flatMap(({ from, to }) => (to > offset ? { producerId: 1, firstOffset: from } : []));
+      return { offset, bytes: Buffer.concat(batches), aborted, nextOffset } as unknown as Fetched;
     };
     const onDamage = (path: string) => void this.damaged.push(path);
     const tools = {
@@ -143,8 +146,12 @@ export class MemoryLog {
   }
 
   #batchAt(offset: number): Buffer | undefined {
-    const record = this.records[offset];
-    const batch = record && buildBatch([{ timestamp: offset, ...record }]);
+    const transaction = this.aborted.find(({ from, to }) => from <= offset && offset < to);
+    const control = transaction?.to === offset + 1;
+    // Version 0 and type 0 are an abort.
+    const record = control ? { key: Buffer.alloc(4), value: Buffer.alloc(6) } : this.records[offset];
+    const options = transaction && { producerId: 1, producerEpoch: 0, transactional: true, control };
+    const batch = record && buildBatch([{ timestamp: offset, ...record }], options);
     batch?.writeBigInt64BE(BigInt(offset), 0);
     if (offset === this.unreadable) batch?.fill(0xff, 61);
     return batch;
