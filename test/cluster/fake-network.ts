@@ -152,7 +152,15 @@ export class FakeTransport implements Transport {
     // The receiver gets its own memory, as over a real connection.
     const copied =
       'entries' in message
-        ? { ...message, entries: message.entries.map((entry) => ({ ...entry, data: Buffer.from(entry.data) })) }
+        ? {
+            ...message,
+            entries: message.entries.map(({ index, term, kind, data }) => ({
+              index,
+              term,
+              kind,
+              data: Buffer.from(data),
+            })),
+          }
         : message;
     done?.();
     this.#network.clock.setTimer(TRANSIT_MS, () => {
