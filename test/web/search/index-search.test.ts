@@ -101,7 +101,7 @@ const DAMAGE = {
   'is something else': (path: string) => writeFileSync(path, 'x'.repeat(50_000)),
   'has a flipped bit in a column': flipped(({ at }) => at + 100),
   'has a flipped bit in the index of its terms': flipped(({ terms }) => terms.at + 9),
-  'has a flipped bit in its terms': flipped(({ terms }) => terms.at + terms.length + 9),
+  'has a flipped bit in its terms': flipped(({ terms }) => terms.blocksAt + 9),
 };
 
 for (const [title, damage] of Object.entries(DAMAGE))
