@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 
 const root = join(import.meta.dirname, '../..');
-const { prepare } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')).scripts;
+const { postprepare } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')).scripts;
 /** Scripts that imitate the Node of a checkout, and whether it is to be kept. */
 const NODES = [
   ['has no loader, as with musl', '#!/no/such/loader\n', false],
@@ -29,7 +29,7 @@ for (const [name, script, isKept] of NODES) {
     writeFileSync(own, script, { mode: 0o755 });
     symlinkSync(own, join(commands, 'node'));
     const env = { PATH: [commands, dirname(process.execPath), '/usr/bin', '/bin'].join(':') };
-    const output = execFileSync('sh', ['-c', `${prepare} && bin/chronik`], { cwd, env, stdio: 'pipe' });
+    const output = execFileSync('sh', ['-c', `${postprepare} && bin/chronik`], { cwd, env, stdio: 'pipe' });
     assert.deepEqual([String(output), existsSync(own)], ['ran\n'.repeat(3), isKept]);
   });
 }
