@@ -66,7 +66,7 @@ export interface Progress {
   readonly savedMs?: number;
   readonly lastMs?: number;
   readonly positions?: Positions;
-  /** That of an alert is only in the runner's memory. */
+  /** An alert's window start is only in the runner's memory. */
   readonly windowStart?: WindowStart;
   /** By topic: a window that begins before this time may lack deleted records. */
   readonly wholeFromMs?: Readonly<Record<string, number>>;

@@ -23,6 +23,6 @@ export interface WalItem extends Frame {
   readonly owner: WalOwner;
   /** Generation of the WAL file that holds it; 0 until it is durable. */
   generation: number;
-  /** Of a record batch; -1 if it has none. */
+  /** The producer id of a record batch; -1 if it has none. */
   readonly producerId?: number;
 }

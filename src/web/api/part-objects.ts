@@ -16,7 +16,7 @@ export interface PartObject {
   readonly epoch: number;
   /** Its format and analyzer. */
   readonly kind: string;
-  /** That of its footer. A file with the same offsets and checksum has its columns at the same places. */
+  /** The checksum of the part's footer. A file with the same offsets and checksum has its columns at the same places. */
   readonly checksum: number;
   /** The CRC of the batch with its last offset. */
   readonly batchCrc: number;

@@ -53,7 +53,7 @@ function batchBytesFor(sample: Buffer): number {
   return Math.min(LARGE_BYTES_MAX, Math.floor((LARGE_STORED_BYTES * sample.length) / asOne));
 }
 
-/** Those of the process, for `host.shared`. */
+/** The batch sizes of the process, for `host.shared`. */
 export function sharedBatchSizes(): BatchSizes {
   return new BatchSizes();
 }

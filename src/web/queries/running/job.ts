@@ -35,7 +35,7 @@ export class Job {
   #isRunning = false;
   /** The latest run. One that has changed nothing but the time is not committed. */
   #latest: Progress | undefined;
-  /** That of an alert changes with each run, which alone is not worth a commit. */
+  /** An alert's window start changes with each run, which alone is not worth a commit. */
   #windowStart: Progress['windowStart'];
   #failingSinceMs: number | undefined;
   /** The part of the new records that the next run reads. */
