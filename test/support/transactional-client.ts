@@ -87,22 +87,28 @@ export class TransactionalClient {
     });
   }
 
-  /** Writes one record. With protocol 1, the partition must be added before. */
+  /** Writes one record, `count` times. With protocol 1, the partition must be added before. */
   async produce(
     topic: string,
     partition: number,
     value: string,
     {
       key,
+      count = 1,
       timestamp = Date.now(),
       headers = [],
-    }: { readonly key?: string } & Pick<RecordInput, 'timestamp' | 'headers'> = {},
+    }: { readonly key?: string; readonly count?: number } & Pick<RecordInput, 'timestamp' | 'headers'> = {},
   ): Promise<number> {
     const { producerId, producerEpoch } = this;
     const place = `${topic}/${partition}`;
     const baseSequence = this.#sequences.get(place) ?? 0;
     const records = buildBatch(
-      [{ key: key === undefined ? null : Buffer.from(key), value: Buffer.from(value), timestamp, headers }],
+      Array(count).fill({
+        key: key === undefined ? null : Buffer.from(key),
+        value: Buffer.from(value),
+        timestamp,
+        headers,
+      }),
       {
         producerId,
         producerEpoch,
@@ -119,7 +125,7 @@ export class TransactionalClient {
       });
       return answer.responses[0]!.partitionResponses[0]!.errorCode;
     });
-    if (errorCode === ErrorCode.NONE) this.#sequences.set(place, baseSequence + 1);
+    if (errorCode === ErrorCode.NONE) this.#sequences.set(place, baseSequence + count);
     return errorCode;
   }
 

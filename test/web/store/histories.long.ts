@@ -289,3 +289,17 @@ test('a name that means a field with other capitals has a warning', async () => 
   const { rows, warnings } = await store.sql('select sum(m.k_2) from capitals');
   assert.deepEqual([rows, warnings], [[['1']], []]);
 });
+
+test('offsets without records at the end of a topic change no score', async () => {
+  await store.create('scores');
+  await store.send('scores', orders(0, 100));
+  const best = async () =>
+    (await store.search('scores', { query: { match: { word: 'w7' } }, sort: ['_score'] })).answer;
+  const { hits } = await best();
+  const client = await TransactionalClient.start(store.disk.server.kafka.port, 'aborting', 2);
+  assert.equal(await client.produce('scores', 0, '{}', { count: 60_000 }), 0);
+  await client.end(false);
+  client.close();
+  await eventually(async () => (await resolveRange(store.kafka, 'scores', {}))[0]!.to > 60_100, 'the marker');
+  assert.deepEqual((await best()).hits, hits);
+});

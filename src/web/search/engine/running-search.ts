@@ -36,7 +36,7 @@ import { boundsOf, mayMatchIn, rangesWithin } from '../query/prefilter.ts';
 import { SearchError } from '../request/search-error.ts';
 import { compileTask, type SearchRequest } from '../request/search-request.ts';
 import type { SearchTask } from '../request/task.ts';
-import { mergeStatistics, type Statistics } from '../score/statistics.ts';
+import { countedRecords, mergeStatistics, type Statistics } from '../score/statistics.ts';
 import { offsetWindows } from './offset-windows.ts';
 import type { PointInTime } from './paging-ids.ts';
 import { rangesAt } from './point-in-time.ts';
@@ -350,9 +350,17 @@ export class RunningSearch {
   async #statistics(target: Target, signal: AbortSignal): Promise<Statistics> {
     const { topic, partitions } = target;
     const all = await readableRanges(this.#services.kafka, topic, partitions, this.#partitionCounts.get(topic)!);
-    const ranges = newestOffsets(rangesAt(this.pit, topic, all), SAMPLE_RECORDS);
-    const read = { ...target, ranges, program: workerFile('web/search/score/statistics') };
-    return mergeStatistics(await readWhole<Statistics>(this.#services, this.#pool, read, signal));
+    let [left, sample] = [rangesAt(this.pit, topic, all), mergeStatistics([])];
+    // Compaction, aborted transactions and a restore leave offsets without records.
+    for (let count = SAMPLE_RECORDS; offsetCount(left) > 0 && !signal.aborted; count *= 4) {
+      const ranges = newestOffsets(left, count);
+      const read = { ...target, ranges, program: workerFile('web/search/score/statistics') };
+      sample = mergeStatistics([sample, ...(await readWhole<Statistics>(this.#services, this.#pool, read, signal))]);
+      if (countedRecords(sample) >= SAMPLE_RECORDS / 4) break;
+      const ends = new Map(ranges.map(({ partition, from }) => [partition, from]));
+      left = left.map((range) => ({ ...range, to: ends.get(range.partition) ?? range.to }));
+    }
+    return sample;
   }
 
   async #readableRanges(

@@ -12,6 +12,9 @@ const VARIANTS_MAX = 50;
 /** Maximum number of fields counted, since field names can be data. */
 const FIELDS_MAX = 10_000;
 
+/** The entry of a field that every record has. */
+const ALL = '_offset';
+
 /** Numbers of records, by word. */
 export type Counts = Map<string, number>;
 
@@ -63,6 +66,7 @@ export class Wanted {
   }
 
   count(statistics: Statistics, document: Document): void {
+    entryOf(statistics, ALL)!.records++;
     for (const name of new Set([...this.#fields.values()].flatMap((field) => namesIn(document, field)))) {
       const words = leavesNamed(document, name).flatMap(this.#countedWords);
       const own = words.length === 0 ? undefined : entryOf(statistics, name);
@@ -80,6 +84,7 @@ export class Wanted {
   countRows(statistics: Statistics, table: Table, rows: Rows): boolean {
     const fields = [...this.#fields.values()];
     if (fields.some((field) => table.lacks(field))) return false;
+    if (rows.length > 0) entryOf(statistics, ALL)!.records += rows.length;
     for (const name of new Set(fields.flatMap((field) => table.names(field))))
       this.#countField(statistics, table, rows, name);
     return true;
@@ -114,6 +119,10 @@ export class Wanted {
       for (const word of found) addVariant(own, key, word, values.rowsWith(word, rows).length);
     }
   }
+}
+
+export function countedRecords(statistics: Statistics): number {
+  return statistics.get(ALL)?.records ?? 0;
 }
 
 export function mergeStatistics(all: readonly Statistics[]): Statistics {
