@@ -1,3 +1,4 @@
+export type { Traffic } from './bucket/messages.ts';
 export { checkObjectStore } from './check.ts';
 export { configuredObjectStore } from './configured.ts';
 export { memoryStore } from './memory-store.ts';

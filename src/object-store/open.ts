@@ -9,7 +9,7 @@ export interface ObjectStoreServices {
   readonly clock?: Clock;
   readonly random?: Random;
   /** Counts the requests to a bucket or container. */
-  readonly metrics?: ObjectStoreMetrics;
+  readonly metrics?: Pick<ObjectStoreMetrics, 'add'>;
   /** Another process has written to the store, so a missing folder is an unmounted disk, and is not created. */
   readonly exists?: boolean;
 }

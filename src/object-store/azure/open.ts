@@ -10,7 +10,10 @@ import type { AzureAccess, AzureLogin, AzureStart, WorkloadIdentity } from './st
 const AUTHORITY = 'https://login.microsoftonline.com';
 const IDENTITY_VARIABLES = ['AZURE_TENANT_ID', 'AZURE_CLIENT_ID', 'AZURE_FEDERATED_TOKEN_FILE'];
 
-export function openAzure(settings: ObjectStoreSettings, metrics: ObjectStoreMetrics | undefined): ObjectStore {
+export function openAzure(
+  settings: ObjectStoreSettings,
+  metrics: Pick<ObjectStoreMetrics, 'add'> | undefined,
+): ObjectStore {
   const { start, prefix } = startOf(settings);
   // With these, the client would log its URLs, which can have a SAS token.
   const env = { ...process.env, AZURE_LOG_LEVEL: '', TYPESPEC_RUNTIME_LOG_LEVEL: '', DEBUG: '' };

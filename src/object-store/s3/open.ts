@@ -7,7 +7,10 @@ import { type ObjectStoreSettings, parseS3Url, s3Place } from '../settings.ts';
 import type { ObjectStore } from '../types.ts';
 import type { S3Checksum, S3Keys, S3Start } from './start.ts';
 
-export function openS3(settings: ObjectStoreSettings, metrics: ObjectStoreMetrics | undefined): ObjectStore {
+export function openS3(
+  settings: ObjectStoreSettings,
+  metrics: Pick<ObjectStoreMetrics, 'add'> | undefined,
+): ObjectStore {
   const { start, prefix } = startOf(settings);
   const options = { workerData: start, env: awsEnvironment(start.mayAskInstance) };
   const thread = new BucketThread('object-store/s3', options, (traffic) => metrics?.add(traffic));

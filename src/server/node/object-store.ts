@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import type { Clock, Logger, MetricFamily, Random } from '../../base/index.ts';
+import type { Clock, Logger, Random } from '../../base/index.ts';
 import type { ServerConfig } from '../../config/index.ts';
-import type { ObjectStore, ObjectStoreError } from '../../object-store/index.ts';
+import type { ObjectStore, ObjectStoreError, ObjectStoreMetrics } from '../../object-store/index.ts';
 import { StartError } from '../start-error.ts';
 
 /** How long the start waits for the store, milliseconds. */
@@ -17,7 +17,7 @@ export interface ObjectStoreDependencies {
 
 export interface OpenedStore {
   readonly store: ObjectStore;
-  readonly families: readonly MetricFamily[];
+  readonly metrics: ObjectStoreMetrics;
 }
 
 /**
@@ -38,7 +38,7 @@ export async function openConfiguredStore(dependencies: ObjectStoreDependencies)
     const failure = await firstOf(check, clock, (late) => report(late, logger));
     if (failure instanceof ObjectStoreError && !failure.passes) throw failure;
     if (failure !== undefined) report(failure, logger);
-    return { store, families: metrics.families() };
+    return { store, metrics };
   } catch (error) {
     await store?.close();
     if (error instanceof ObjectStoreError) throw new StartError(error.message, { cause: error });

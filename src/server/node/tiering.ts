@@ -1,13 +1,13 @@
 import type { UploadState } from '../../api/index.ts';
-import type { BackgroundScheduler, Clock, Limits, Logger, MetricFamily, Random } from '../../base/index.ts';
+import type { BackgroundScheduler, Clock, Lane, Limits, Logger, MetricFamily, Random } from '../../base/index.ts';
 import type { ServerConfig } from '../../config/index.ts';
 import type { AttachedSources, OwnedStore } from '../../disaster-recovery/index.ts';
 import type { LogManagerOptions } from '../../log/index.ts';
 import { GENERATIONS_SKIPPED, type Metadata, storeTokenOf, tableNextOffset } from '../../metadata/index.ts';
-import type { ObjectStore } from '../../object-store/index.ts';
+import type { ObjectStore, Traffic } from '../../object-store/index.ts';
 import type { Partition, PartitionMetric, ReplicaManager } from '../../replication/index.ts';
 import type { PointServices, UploadSettings } from '../../tiering/index.ts';
-import type { PartObjects } from '../../web/api/index.ts';
+import type { PartObjects, StoreRequest } from '../../web/api/index.ts';
 import { openRemoteReads } from '../web/remote-reads.ts';
 import { openConfiguredStore, openOtherStore } from './object-store.ts';
 import { sweepParts } from './part-sweep.ts';
@@ -57,6 +57,9 @@ export interface Tiering {
   copyStates(topic: string): Promise<readonly UploadState[]>;
   /** Where the store has the parts of a partition's search index. */
   partObjects(partition: Partition): PartObjects | undefined;
+  /** For the requests of the web process, which has its own client: waits for the rate limits, and counts them. */
+  turnFor(request: StoreRequest): Promise<void> | undefined;
+  count(traffic: Traffic): void;
   /** Closes the stores; remote records can be read until then. */
   close(): Promise<void>;
 }
@@ -77,13 +80,16 @@ export async function openTiering(dependencies: TieringDependencies): Promise<Ti
     dependencies.openOtherStore ?? ((url) => openOtherStore(url, { config, clock, random })),
   );
   const reads = await openRemoteReads(sources.routed(store), { config, clock, logger, dataDir });
-  const families: MetricFamily[] = [...reads.families(), ...(configured?.families ?? [])];
+  const families: MetricFamily[] = [...reads.families(), ...(configured?.metrics.families() ?? [])];
   let copyStates: Tiering['copyStates'] = async () => [];
   let health: { readonly failure: string | undefined } | undefined;
+  let uploads: Lane | undefined;
   const parts = new TieredParts(tiering.partitionPrefix);
   return {
     store,
     partObjects: (partition) => parts.of(partition),
+    turnFor: ({ kind, bytes }) => (kind === 'upload' ? uploads?.take(bytes) : reads.turnFor(bytes)),
+    count: (traffic) => configured?.metrics.add(traffic),
     failure: () => health?.failure,
     sources,
     openRemote: (id, head) => reads.open(id, head),
@@ -118,6 +124,7 @@ export async function openTiering(dependencies: TieringDependencies): Promise<Ti
         limits: dependencies.limits,
       });
       health = copier.health;
+      uploads = copier.lane;
       families.push(...uploadFamilies(copier));
       const states = new UploadStates(copier, clock, mayCopy);
       copyStates = (topic) =>

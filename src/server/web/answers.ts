@@ -7,6 +7,7 @@ import type { LogManager } from '../../log/index.ts';
 import { LINK_SOURCE, type MetadataView, reservedNames } from '../../metadata/index.ts';
 import type { ClusterHistory } from '../history/cluster-history.ts';
 import type { IcebergTables } from '../node/iceberg-tables.ts';
+import type { Tiering } from '../node/tiering.ts';
 import type { QueryAnswers } from '../queries/query-answers.ts';
 import type { ClusterQuestions } from './cluster-questions.ts';
 import { ownSearchable } from './own-searchable.ts';
@@ -30,6 +31,7 @@ export interface WebSources {
   readonly requests: NodeRequests;
   readonly audit: Pick<AuditLog, 'record' | 'stored'>;
   readonly iceberg: IcebergTables;
+  readonly tiering: Pick<Tiering, 'turnFor' | 'count'> | undefined;
   /** Undefined if this node serves no console. */
   readonly history: () => ClusterHistory | undefined;
 }
@@ -42,8 +44,25 @@ function closedTopics(metadata: Pick<MetadataView, 'topic' | 'topics' | 'dynamic
   ];
 }
 
-function fileAnswers(nodes: WebSources['nodes']): Pick<WebAnswers, 'leaderParts' | 'partChunk' | 'vectorChunk'> {
+function fileAnswers(
+  nodes: WebSources['nodes'],
+  metadata: WebSources['metadata'],
+): Pick<WebAnswers, 'leaderParts' | 'ledParts' | 'partChunk' | 'vectorChunk'> {
   return {
+    async ledParts({ topic, topicId, partitions }) {
+      const wanted = Map.groupBy(partitions, (each) => metadata.topic(topic)?.partitions[each]?.leaderId ?? -1);
+      const ofLeader = async ([leaderId, numbers]: [number, number[]]) => {
+        const all = leaderId < 0 ? undefined : await nodes.ask(leaderId, 'ledPartitions', topic);
+        const own = all?.answer.filter((each) => each.topicId === topicId && numbers.includes(each.partition));
+        const nodeId = nodes.nodeOf(leaderId);
+        const listed = (own ?? []).map(async (led) => {
+          const files = await nodes.ask(nodeId, 'partFiles', `${topicId}-${led.partition}`);
+          return { nodeId, led, names: files?.answer ?? [] };
+        });
+        return Promise.all(listed);
+      };
+      return (await Promise.all(Array.from(wanted, ofLeader))).flat();
+    },
     async leaderParts({ leaderId, topic, partition, folder }) {
       const nodeId = nodes.nodeOf(leaderId);
       const [log, files] = await Promise.all([
@@ -54,6 +73,16 @@ function fileAnswers(nodes: WebSources['nodes']): Pick<WebAnswers, 'leaderParts'
     },
     vectorChunk: async ({ nodeId, ...chunk }) => (await nodes.ask(nodeId, 'vectorChunk', chunk))?.answer ?? null,
     partChunk: async ({ nodeId, ...chunk }) => (await nodes.ask(nodeId, 'partChunk', chunk))?.answer ?? null,
+  };
+}
+
+function storeAnswers(tiering: WebSources['tiering']): Pick<WebAnswers, 'storeTurn' | 'storeTraffic'> {
+  return {
+    storeTurn: async (request) => (await tiering?.turnFor(request)) ?? null,
+    storeTraffic(all) {
+      for (const traffic of all) tiering?.count(traffic);
+      return null;
+    },
   };
 }
 
@@ -69,6 +98,7 @@ export function webAnswers({
   requests,
   audit,
   iceberg,
+  tiering,
   history,
 }: WebSources): Omit<
   WebAnswers,
@@ -96,7 +126,8 @@ export function webAnswers({
     shareDeliveries: async (group) => (await nodes.all('shareDeliveries', group)).flatMap(({ answer }) => answer),
     copyStates: async (topic) => (await nodes.all('copyStates', topic)).flatMap(({ answer }) => answer),
     searchable: (topics) => ownSearchable(topics, metadata, nodes),
-    ...fileAnswers(nodes),
+    ...fileAnswers(nodes, metadata),
+    ...storeAnswers(tiering),
     analyzer: (topic) => analyzerName(metadata.topic(topic)?.configs ?? new Map()),
     timeFields: (topic) => timeFieldsOf(metadata.topic(topic)?.configs ?? new Map()),
     unsearchableTopics: (topics) =>
@@ -106,8 +137,7 @@ export function webAnswers({
       }),
     async recordChanges({ actor, changes }) {
       for (const change of changes) audit.record(change, actor);
-      await audit.stored();
-      return null;
+      return audit.stored().then(() => null);
     },
     closedTopics: () => closedTopics(metadata),
     vectorTopics: (topic) => searchable.vectorTopics(topic),

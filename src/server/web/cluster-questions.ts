@@ -67,6 +67,7 @@ function nodeAnswers(sources: QuestionSources) {
     },
     vectorChunk: (chunk: FileChunk) => vectors.chunk(chunk),
     peerRead: (read: PeerRead) => sources.peerRead(read),
+    ledPartitions: (topic: string) => searchable.led(topic),
     partFiles: (folder: string) => parts.names(folder),
     partChunk: (chunk: FileChunk) => parts.chunk(chunk),
     copyableRevision: ({ topic, partition }: { readonly topic: string; readonly partition: number }) => {

@@ -20,10 +20,10 @@ export class DerivedFiles {
   }
 
   /** In Base64; null if the file was deleted. */
-  async chunk({ folder, name, at }: FileChunk): Promise<string | null> {
+  async chunk({ folder, name, at, length = CHUNK_BYTES }: FileChunk): Promise<string | null> {
     const file = this.#root === null ? undefined : await ifPresent(open(this.#pathOf(folder, name)));
     if (file === undefined) return null;
-    const reading = file.read(Buffer.allocUnsafe(CHUNK_BYTES), 0, CHUNK_BYTES, at);
+    const reading = file.read({ buffer: Buffer.allocUnsafe(Math.min(length, CHUNK_BYTES)), position: at });
     const { buffer, bytesRead } = await reading.finally(() => file.close());
     return buffer.toString('base64', 0, bytesRead);
   }

@@ -24,9 +24,8 @@ import { endOutdatedSessions, sessionAnswers } from './sessions.ts';
 import { setupAnswers } from './setups.ts';
 import { deleteUnusedIndexes } from './unused-indexes.ts';
 
-interface Parts
-  extends Omit<WebSources, 'history' | 'nodes' | 'searchable'>,
-    Pick<QuestionSources, 'tiering' | 'clock'> {
+interface Parts extends Omit<WebSources, 'history' | 'nodes' | 'searchable'>, Pick<QuestionSources, 'clock'> {
+  readonly tiering: QuestionSources['tiering'] & WebSources['tiering'];
   readonly options: ServerOptions;
   readonly plan: WebPlan | undefined;
   readonly config: ServerConfig;

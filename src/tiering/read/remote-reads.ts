@@ -63,6 +63,11 @@ export class RemoteReads {
     return new RemoteLog(id, head, this.#shared);
   }
 
+  /** Resolves when another reader of the store may ask for so many bytes. */
+  turnFor(bytes: number): Promise<void> {
+    return this.#shared.queue.run(async () => {}, bytes, { isWanted: true });
+  }
+
   families(): MetricFamily[] {
     const { indexes, chunks, queue } = this.#shared;
     return this.metrics.families({

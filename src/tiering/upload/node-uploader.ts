@@ -1,6 +1,6 @@
 import { LRUCache } from 'lru-cache';
 import type { UploadError } from '../../api/index.ts';
-import { type BackgroundScheduler, runInSteps, type Timer, withTimeout } from '../../base/index.ts';
+import { type BackgroundScheduler, type Lane, runInSteps, type Timer, withTimeout } from '../../base/index.ts';
 import { LogError } from '../../log/index.ts';
 import { ObjectStoreError } from '../../object-store/index.ts';
 import { counterAt, RemoteFormatError } from '../format/index.ts';
@@ -91,6 +91,11 @@ export class NodeUploader {
 
   get metrics(): UploadMetrics {
     return this.#services.metrics;
+  }
+
+  /** Paces all uploads of the node. */
+  get lane(): Lane {
+    return this.#services.lane;
   }
 
   get removals(): ObjectRemovals {

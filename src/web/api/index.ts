@@ -49,6 +49,7 @@ export type {
   AskedResource,
   LocalNode,
   NodeQuestions,
+  StoreRequest,
   WebHost,
   WebServices,
 } from './services.ts';

@@ -2,6 +2,7 @@ import type { AuditActor, AuditChange, ClusterFacts, DiagnosisInput, UploadState
 import type { Logger } from '../../base/index.ts';
 import type { KafkaClient } from '../../client/index.ts';
 import type { AnalyzerName, LiveConfig, TimeFields } from '../../config/index.ts';
+import type { Traffic } from '../../object-store/index.ts';
 import type { SchemaSource } from '../../schemas/index.ts';
 import type { ClientConnections, CommitTime, GroupJoin, LagSample, ShareDeliveries } from './group-facts.ts';
 import type { MissingHistory, NodeHistory } from './history.ts';
@@ -14,6 +15,11 @@ import type { SearchablePartition } from './searchable.ts';
 import type { RemoteUser, SessionQuestions } from './session-questions.ts';
 import type { SetupQuestions } from './setups.ts';
 import type { VectorQuestions } from './vectors.ts';
+
+export interface StoreRequest {
+  readonly kind: 'upload' | 'read';
+  readonly bytes: number;
+}
 
 /** The server process that this web process belongs to. */
 export interface LocalNode {
@@ -104,6 +110,19 @@ export interface NodeQuestions
     };
     readonly answer: { readonly nodeId: number; readonly revision: string; readonly names: readonly string[] } | null;
   };
+  /** The same for a query, with each partition as its leader describes it. A leader that does not answer is left out. */
+  readonly ledParts: {
+    readonly parameter: { readonly topic: string; readonly topicId: string; readonly partitions: readonly number[] };
+    readonly answer: readonly {
+      readonly nodeId: number;
+      readonly led: SearchablePartition;
+      readonly names: readonly string[];
+    }[];
+  };
+  /** Answers when the node's rate limits allow a request for so many bytes of parts to the object store. */
+  readonly storeTurn: { readonly parameter: StoreRequest; readonly answer: null };
+  /** Adds such requests to the node's metrics. */
+  readonly storeTraffic: { readonly parameter: readonly Traffic[]; readonly answer: null };
   readonly partChunk: VectorQuestions['vectorChunk'];
   /** Sends a read-only Kafka request to a node, with this node's permissions. Returns the response in Base64. */
   readonly relay: {

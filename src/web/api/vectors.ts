@@ -33,6 +33,8 @@ export interface FileChunk {
   readonly name: string;
   /** The position from which it is read. */
   readonly at: number;
+  /** The answer can be shorter. */
+  readonly length?: number;
 }
 
 export interface VectorQuestions {

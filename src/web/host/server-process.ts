@@ -65,6 +65,8 @@ export class ServerProcess {
 
   #node(facts: NodeFacts): LocalNode {
     const ask = async (name: string, parameter: unknown, user?: RemoteUser): Promise<unknown> => {
+      // A low rate limit is no failure of the server.
+      if (name === 'storeTurn') return this.#channel.call('ask', { name, parameter, user });
       const late = new AbortController();
       const timer = setTimeout(() => late.abort(new Error(`the server does not answer "${name}"`)), ANSWER_MS_MAX);
       return this.#channel.call('ask', { name, parameter, user }, late.signal).finally(() => clearTimeout(timer));

@@ -1,8 +1,9 @@
 import { isMissingPath, LongSteps } from '../../base/index.ts';
 import type { ScanRange } from '../scan/index.ts';
 import {
+  type Bounds,
+  boundsIn,
   DamagedStoreError,
-  type Description,
   describePart,
   ObjectReadError,
   type PartTools,
@@ -119,13 +120,17 @@ export class PartReader implements Disposable {
     }
   }
 
-  describe(part: UsablePart): Description {
-    const { path } = this.#present(part);
-    try {
-      return describePart(path);
-    } catch (error) {
-      throw this.#failure(error, path);
-    }
+  /** `boundsIn` for a part, which reads no file for its times. It throws StartAgain. */
+  boundsOf(part: UsablePart): (name: string) => Bounds | null | undefined {
+    return (name) => {
+      if (Object.hasOwn(part.summary.times, name)) return part.summary.times[name];
+      const { path } = this.#present(part);
+      try {
+        return boundsIn(describePart(path).shape, name);
+      } catch (error) {
+        throw this.#failure(error, path);
+      }
+    };
   }
 
   /** For work in `read` that comes before anything is changed. */

@@ -1,4 +1,5 @@
 // What is derived from the logs of searchable topics: see docs/internals/store.md.
+export { type Bounds, boundsIn } from './columns/bounds.ts';
 export { type Column, firstNumbers, type Placement } from './columns/column.ts';
 export { lookedUp } from './columns/dictionary.ts';
 export type { Chunk, Section } from './columns/pages.ts';

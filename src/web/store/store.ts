@@ -7,13 +7,20 @@ import { memoryPlan } from '../../config/index.ts';
 import { schemaMethods } from '../../schemas/index.ts';
 import { hasIndexes, indexFolder, type SearchablePartition, type WebHost } from '../api/index.ts';
 import { DiskBudget } from './follower/disk-budget.ts';
-import type { LeaderTools } from './follower/leader-parts.ts';
-import type { FromThread, HostMethods, IndexerSetup, PartitionState, ToIndexer } from './follower/messages.ts';
+import type {
+  FromThread,
+  HostMethods,
+  IndexerMethods,
+  IndexerSetup,
+  PartitionState,
+  ToIndexer,
+} from './follower/messages.ts';
 import type { MarksMethods, MarksSetup } from './marks/messages.ts';
 import { ObjectAccess } from './objects/object-access.ts';
 import { LINK_FOLDER, MARKS_FOLDER, namesIn } from './parts/names.ts';
 import { ROWS_MAX } from './parts/part-list.ts';
 import type { InvalidFile, StoredPartition } from './parts/usable-parts.ts';
+import { PeerParts } from './peer-parts.ts';
 
 /** Interval for polling the server for new records. */
 const FOLLOW_MS = 400;
@@ -55,6 +62,7 @@ export class Store {
   readonly followers = new Set<Follower>();
   readonly marksThread: StoreThread<MarksMethods>;
   readonly objects: ObjectAccess;
+  readonly peers: PeerParts;
   readonly #host: WebHost;
   readonly #setup: IndexerSetup | undefined;
   #partitions: readonly SearchablePartition[] = [];
@@ -73,6 +81,7 @@ export class Store {
   constructor(host: WebHost, partRows = ROWS_MAX) {
     this.#host = host;
     this.objects = new ObjectAccess(host);
+    this.peers = new PeerParts(host.ownNode);
     const { facts } = host;
     const marks: MarksSetup = {
       facts,
@@ -87,7 +96,8 @@ export class Store {
     this.#indexer = this.newThread('web/store/follower/indexer', this.#setup, {
       leaderParts: (which) => host.ownNode.ask('leaderParts', which),
       partChunk: (chunk) => host.ownNode.ask('partChunk', chunk),
-    } satisfies LeaderTools);
+      uploadTurn: (bytes) => host.ownNode.ask('storeTurn', { kind: 'upload', bytes }),
+    } satisfies IndexerMethods);
     this.linkFolder = join(this.#setup.folder, LINK_FOLDER);
     try {
       // A crash may have left links, which keep deleted records on the disk.

@@ -11,7 +11,7 @@ import { ObjectAccess } from '../../../src/web/store/objects/object-access.ts';
 test('a refused range counts as damage only if the object ends before it', async (t) => {
   const folder = mkdtempSync(join(tmpdir(), 'chronik-access-'));
   const store = await openObjectStore({ url: pathToFileURL(folder).href });
-  const access = new ObjectAccess({ config: undefined as never, logger: silentLogger }, store);
+  const access = new ObjectAccess({ config: { number: () => Infinity }, logger: silentLogger } as never, store);
   t.after(async () => {
     await access.close();
     rmSync(folder, { recursive: true, force: true });

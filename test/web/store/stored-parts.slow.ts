@@ -73,7 +73,11 @@ const recordOf = (n: number, word = 'word') => ({
 });
 
 /** A replica of a log whose records are all in the bucket. */
-function replica(t: TestContext, bucket: Bucket, { mayUpload = false, word = 'word', partRows = PART_ROWS } = {}) {
+function replica(
+  t: TestContext,
+  bucket: Bucket,
+  { mayUpload = false, word = 'word', partRows = PART_ROWS, uploadTurn = async (_bytes: number) => {} } = {},
+) {
   const folder = mkdtempSync(join(tmpdir(), 'chronik-stored-'));
   t.after(() => rmSync(folder, { recursive: true, force: true }));
   const log = new MemoryLog(folder);
@@ -84,7 +88,8 @@ function replica(t: TestContext, bucket: Bucket, { mayUpload = false, word = 'wo
   const reachable = (): void => assert.ok(!bucket.isDown, 'the store is down');
   log.objects = {
     readObject: async (range) => bucket.bytesOf(range),
-    downloadObject: async (key) => (bucket.objects.has(key) ? Buffer.from(bucket.objects.get(key)!) : 'missing'),
+    uploadTurn,
+    downloadObject: async ({ key }) => (bucket.objects.has(key) ? Buffer.from(bucket.objects.get(key)!) : 'missing'),
     async listObjects({ after }) {
       reachable();
       return [...bucket.objects.keys()].filter((key) => key > after).sort();
@@ -402,6 +407,18 @@ test('the list of objects is made again only when the partition changes for them
   leader.log.facts = { ...leader.log.facts, from: 300 };
   await leader.settle({ builds: false });
   assert.deepEqual(lists().at(-1)!.spans, [{ from: 300, to: RECORDS }]);
+});
+
+test('an upload waits for the rate limit of the node', async (t) => {
+  const bucket = new Bucket();
+  const [asked, turn] = [[] as number[], Promise.withResolvers<void>()];
+  const uploadTurn = (bytes: number) => (asked.push(bytes) > 1 ? Promise.resolve() : turn.promise);
+  const leader = replica(t, bucket, { mayUpload: true, uploadTurn });
+  await leader.settle();
+  assert.deepEqual([asked.length, bucket.objects.size], [1, 0]);
+  turn.resolve();
+  await leader.settle();
+  assert.deepEqual(asked.sort(), Array.from(bucket.objects.values(), ({ length }) => length).sort());
 });
 
 test('the records of aborted transactions are in no object, also if a marker is its last offset', async (t) => {

@@ -18,7 +18,7 @@ import { countRows, possibleRows } from '../query/clause.ts';
 import { RawCheck } from '../query/raw-check.ts';
 import { compileTask, type SearchRequest } from '../request/search-request.ts';
 import type { SearchTask } from '../request/task.ts';
-import { isOutside } from '../table/bounds.ts';
+import { outsideTest, type PartBounds } from '../table/bounds.ts';
 import type { Rows } from '../table/rows.ts';
 import { GapError, type Table } from '../table/table.ts';
 import { threadTables } from '../table/table-cache.ts';
@@ -77,13 +77,17 @@ class SearchCollector implements Collector<Findings> {
     const sign = isDescending ? -1 : 1;
     const ranked = [...reader.parts, ...reader.outlines].map((part) => ({
       part,
-      best: (this.#request.size > 0 ? bestIn?.(reader.describe(part)) : undefined) ?? -sign * Number.MAX_VALUE,
+      best: (this.#request.size > 0 ? bestIn?.(reader.boundsOf(part)) : undefined) ?? -sign * Number.MAX_VALUE,
     }));
     ranked.sort((a, b) => sign * (a.best - b.best));
     const outside = new Map<UsablePart, boolean>();
-    const isWanted = (part: UsablePart): boolean =>
-      (part.summary.isOutline ?? part.summary.object) === undefined ||
-      !outside.getOrInsertComputed(part, () => isOutside(this.#request.clause.prefilter, reader.describe(part)));
+    const isOutside = outsideTest(this.#request.clause.prefilter);
+    // The table of a part on the disk knows its other bounds, and may be in the cache.
+    const isWanted = (part: UsablePart): boolean => {
+      const { isOutline, object, times } = part.summary;
+      const boundsAt: PartBounds = (isOutline ?? object) === undefined ? (name) => times[name] : reader.boundsOf(part);
+      return !outside.getOrInsertComputed(part, () => isOutside(part, boundsAt));
+    };
     tables.expect(reader, { parts: ranked.map(({ part }) => part), isWanted }, this.#rehearse);
     for (const { part, best } of ranked) {
       if (part.summary.rowCount === 0 || this.#hasEnough(best) || !isWanted(part)) reader.covered.push(part);

@@ -1,11 +1,10 @@
 import { type IsoTime, isoTimeText } from '../../../base/index.ts';
-import type { Description } from '../../store/index.ts';
 import { compareScalars, dateOf, isLeaf, type Leaf, nanosOf, numberOf, type Scalar } from '../../values/index.ts';
 import { compareAddresses } from '../document/addresses.ts';
 import type { Document, Place } from '../document/document.ts';
 import { type Field, forOrder } from '../document/field.ts';
 import type { RequestFields } from '../document/request-fields.ts';
-import { extremeOf } from '../table/bounds.ts';
+import { extremeOf, type PartBounds } from '../table/bounds.ts';
 import type { Interval } from '../table/narrowing.ts';
 import type { Rows } from '../table/rows.ts';
 import type { Table } from '../table/table.ts';
@@ -33,7 +32,7 @@ export interface SortKey {
   /** Sorts documents without a value first, instead of last. */
   readonly isMissingFirst: boolean;
   /** No record of a part ranks above this value. Undefined if that is not known. */
-  readonly bestIn?: ((part: Description) => number | undefined) | undefined;
+  readonly bestIn?: ((part: PartBounds) => number | undefined) | undefined;
   /** As `valueOf` for the rows of a table, where that needs no document. */
   readonly ofRows?: ((table: Table) => ((row: number, score: number) => SortValue) | undefined) | undefined;
   /** The rows that rank above a value, or with `orEqual` not below it. Undefined if that takes their documents. */

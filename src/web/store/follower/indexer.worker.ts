@@ -11,9 +11,8 @@ import { remoteSchemas } from '../../../schemas/index.ts';
 import type { SearchablePartition } from '../../api/index.ts';
 import { LINK_FOLDER, MARKS_FOLDER, namesIn } from '../parts/names.ts';
 import { DiskBudget, type Room } from './disk-budget.ts';
-import type { LeaderTools } from './leader-parts.ts';
 import { ownNetwork } from './log-records.ts';
-import type { FromThread, HostMethods, IndexerSetup, PartitionState, ToIndexer } from './messages.ts';
+import type { FromThread, HostMethods, IndexerMethods, IndexerSetup, PartitionState, ToIndexer } from './messages.ts';
 import { type IndexTools, PartitionIndex } from './partition-index.ts';
 
 /** A partition that is not listed for this long has left this node, or no longer needs an index. */
@@ -36,13 +35,14 @@ interface Followed {
 
 const { folder, facts, partRows, figures } = workerData as IndexerSetup;
 const budget = new DiskBudget(figures);
-const channel = new Channel<HostMethods & LeaderTools>(tell);
+const channel = new Channel<HostMethods & IndexerMethods>(tell);
 const network = ownNetwork(facts, 'chronik-search', (request) => channel.call('relay', request));
 const tools: IndexTools = {
   leaderParts: (which) => channel.call('leaderParts', which),
   partChunk: (chunk) => channel.call('partChunk', chunk),
   readObject: (range) => channel.call('readObject', range),
-  downloadObject: (key) => channel.call('downloadObject', key),
+  downloadObject: (object) => channel.call('downloadObject', object),
+  uploadTurn: (bytes) => channel.call('uploadTurn', bytes),
   listObjects: (which) => channel.call('listObjects', which),
   putObject: (object) => channel.call('putObject', object),
   transfer: { isBusy: false },

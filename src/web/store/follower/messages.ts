@@ -2,12 +2,17 @@ import type { ChannelMessage } from '../../../base/index.ts';
 import type { SchemaMethods } from '../../../schemas/index.ts';
 import type { NodeFacts, NodeQuestions, SearchablePartition } from '../../api/index.ts';
 import type { ObjectMethods } from '../objects/object-access.ts';
+import type { ObjectTools } from '../objects/stored-parts.ts';
 import type { InvalidFile } from '../parts/usable-parts.ts';
+import type { LeaderTools } from './leader-parts.ts';
 
 /** Methods of the main thread that the threads of the store call. */
 export interface HostMethods extends SchemaMethods, ObjectMethods {
   readonly relay: (request: NodeQuestions['relay']['parameter']) => Promise<string>;
 }
+
+/** Those that only the indexer calls. */
+export type IndexerMethods = LeaderTools & Pick<ObjectTools, 'uploadTurn'>;
 
 export interface IndexerSetup {
   readonly facts: NodeFacts;

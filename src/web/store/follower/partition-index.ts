@@ -248,9 +248,9 @@ export class PartitionIndex {
   /** The offsets that are in no part and should be indexed now, in ascending order. */
   #gaps(): ScanRange[] {
     const { partition, from, to } = this.#partition;
-    const expected = this.#stored.expected().map((each) => [each.from, each.to] as const);
-    const covered = [...this.#parts.all.map(({ first, next }) => [first, next] as const), ...this.#holes, ...expected];
-    const within = covered.flatMap(([first, next]) => (first < to ? { partition, from: first, to: next } : []));
+    const holes = Array.from(this.#holes, ([first, next]) => ({ from: first, to: next }));
+    const covered = [...this.#parts.spans, ...holes, ...this.#stored.expected()];
+    const within = covered.flatMap((each) => (each.from < to ? { partition, ...each } : []));
     return restOf([{ partition, from, to }], within).filter((gap) => !this.#stored.isHeldUp(gap));
   }
 

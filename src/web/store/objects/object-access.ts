@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Limiter } from '../../../base/index.ts';
-import type { ObjectStore } from '../../../object-store/index.ts';
+import type { ObjectStore, Traffic } from '../../../object-store/index.ts';
 import type { WebHost } from '../../api/index.ts';
 
 const READS_MAX = 48;
@@ -11,6 +11,11 @@ const SIZE_MS = 2_000;
 /** After a failure, reads fail at once for this long, so that each search does not wait for the retries again. */
 const PAUSE_MS = 2_000;
 const WARNING_MS = 60_000;
+/** The node's metrics get the requests of this time together. */
+const TRAFFIC_MS = 1_000;
+const READ_LIMIT = 'remote.log.manager.fetch.max.bytes.per.second';
+
+type Host = Pick<WebHost, 'config' | 'logger' | 'ownNode'>;
 
 export interface ObjectRange {
   readonly key: string;
@@ -30,7 +35,10 @@ export interface ObjectMethods {
   readonly readObject: (range: ObjectRange) => Promise<Uint8Array | ReadFailure>;
   /** For a thread that blocks: fills `into`, and then notifies element 0 of `state`. */
   readonly readInto: (read: ObjectRange & { readonly into: Uint8Array; readonly state: Int32Array }) => Promise<void>;
-  readonly downloadObject: (key: string) => Promise<Uint8Array | 'missing'>;
+  readonly downloadObject: (object: {
+    readonly key: string;
+    readonly bytes: number;
+  }) => Promise<Uint8Array | 'missing'>;
   readonly listObjects: (which: { readonly prefix: string; readonly after: string }) => Promise<string[]>;
   readonly putObject: (object: { readonly key: string; readonly bytes: Uint8Array }) => Promise<void>;
 }
@@ -47,11 +55,13 @@ export class ObjectAccess {
       Atomics.store(state, 0, READ_STATES.indexOf(outcome));
       Atomics.notify(state, 0);
     },
-    downloadObject: async (key) =>
-      (await this.#open()).get(key).catch((error: unknown) => {
+    downloadObject: async ({ key, bytes }) => {
+      await this.#turnToRead(bytes);
+      return (await this.#open()).get(key).catch((error: unknown) => {
         if (reasonOf(error) === 'missing') return 'missing' as const;
         throw error;
-      }),
+      });
+    },
     listObjects: async ({ prefix, after }) => {
       const keys: string[] = [];
       for await (const { key } of (await this.#open()).list(prefix, after)) keys.push(key);
@@ -61,14 +71,15 @@ export class ObjectAccess {
     putObject: async ({ key, bytes }) =>
       (await this.#open()).put(key, Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)),
   };
-  readonly #host: Pick<WebHost, 'config' | 'logger'>;
+  readonly #host: Host;
+  readonly #traffic: Traffic[] = [];
   readonly #reads = new Limiter(READS_MAX);
   #store: Promise<ObjectStore> | undefined;
   #failedMs = Number.NEGATIVE_INFINITY;
   #warnedMs = Number.NEGATIVE_INFINITY;
 
   /** `store` replaces the configured one. */
-  constructor(host: Pick<WebHost, 'config' | 'logger'>, store?: ObjectStore) {
+  constructor(host: Host, store?: ObjectStore) {
     this.#host = host;
     this.#store = store && Promise.resolve(store);
   }
@@ -84,14 +95,26 @@ export class ObjectAccess {
     this.#store ??= import('../../../object-store/index.ts').then(({ configuredObjectStore, openObjectStore }) => {
       const settings = configuredObjectStore(this.#host.config);
       if (settings === undefined) throw new Error('this node has no object store: set object.store.url');
-      return openObjectStore(settings, { exists: true });
+      return openObjectStore(settings, { exists: true, metrics: { add: (traffic) => this.#count(traffic) } });
     });
     return this.#store;
+  }
+
+  #count(traffic: Traffic): void {
+    const tell = (): void => void this.#host.ownNode.ask('storeTraffic', this.#traffic.splice(0)).catch(() => {});
+    if (this.#traffic.push(traffic) === 1) setTimeout(tell, TRAFFIC_MS).unref();
+  }
+
+  /** Without a limit, a search saves the question. */
+  async #turnToRead(bytes: number): Promise<void> {
+    const { config, ownNode } = this.#host;
+    if (Number.isSafeInteger(config.number(READ_LIMIT))) await ownNode.ask('storeTurn', { kind: 'read', bytes });
   }
 
   async #read({ key, from, to }: ObjectRange): Promise<Uint8Array | ReadFailure> {
     if (performance.now() - this.#failedMs < PAUSE_MS) return 'down';
     try {
+      await this.#turnToRead(to - from);
       return await (await this.#open()).get(key, { from, to }, AbortSignal.timeout(READ_MS));
     } catch (error) {
       if (reasonOf(error) === 'missing') return 'missing';

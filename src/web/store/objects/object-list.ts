@@ -1,13 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { isExpired, type PartObject, type SearchablePartition } from '../../api/index.ts';
-import { hasDiverged } from '../parts/names.ts';
+import { hasDiverged, joinedOffsets, type Offsets } from '../parts/names.ts';
 import { FORMAT } from '../parts/part-file.ts';
 import type { KnownPart } from '../parts/part-list.ts';
-
-export interface Offsets {
-  readonly from: number;
-  readonly to: number;
-}
 
 export function kindOf({ analyzer }: Pick<SearchablePartition, 'analyzer'>): string {
   return `${FORMAT}.${analyzer}`;
@@ -32,14 +27,8 @@ export class ObjectList {
       .filter((each) => !isExpired(each, own.from, nowMs) && !hasDiverged(own, each))
       .sort((a, b) => a.first - b.first || a.timeMs - b.timeMs);
     this.#byContent = new Map(this.all.map((each) => [contentOf(each), each]));
-    const spans: { from: number; to: number }[] = [];
-    for (const { first, next } of this.all) {
-      const last = spans.at(-1);
-      if (last !== undefined && first <= last.to) last.to = Math.max(last.to, next);
-      else spans.push({ from: first, to: next });
-      this.#reaches.push(spans.at(-1)!.to);
-    }
-    this.spans = spans;
+    for (const { next } of this.all) this.#reaches.push(Math.max(next, this.#reaches.at(-1) ?? 0));
+    this.spans = joinedOffsets(this.all);
   }
 
   /** Whether a new list of the same objects would be equal. A terabyte has 100,000, so that is costly to make. */

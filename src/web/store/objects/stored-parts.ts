@@ -3,10 +3,12 @@ import { readFileSync } from 'node:fs';
 import { Limiter } from '../../../base/index.ts';
 import { keyBefore, type PartObject, parsePartKey, partObject, type SearchablePartition } from '../../api/index.ts';
 import type { LogSource } from '../follower/log-records.ts';
-import { DamagedStoreError, HEAD_BYTES, type Head, headIn } from '../parts/part-file.ts';
+import type { Offsets } from '../parts/names.ts';
+import type { Head } from '../parts/part-file.ts';
 import type { KnownPart, PartList } from '../parts/part-list.ts';
+import { remoteHead } from '../parts/remote-head.ts';
 import type { ObjectMethods } from './object-access.ts';
-import { kindOf, ObjectList, type Offsets } from './object-list.ts';
+import { kindOf, ObjectList } from './object-list.ts';
 import { batchCrcAt, SameHistory } from './same-history.ts';
 
 /** All objects of a partition are listed this often, which finds the deleted ones. */
@@ -15,11 +17,13 @@ const FULL_LISTING_MS = 3_600_000;
 const REFUSED_MS = 600_000;
 /** The pauses between listings for parts that the leader has yet to upload, and after errors. They double. */
 const [PAUSE_MS_MIN, PAUSE_MS_MAX] = [1_000, 60_000];
-/** The number of descriptions that are loaded together, and their assumed size. */
-const [ADOPTED_MAX, DESCRIPTION_BYTES] = [256, 32_768];
+/** The number of descriptions that are loaded together. */
+const ADOPTED_MAX = 256;
 const HEADS_AT_ONCE = 32;
 
 export interface ObjectTools extends LogSource, Omit<ObjectMethods, 'readInto'> {
+  /** Resolves when the node may upload so many bytes. */
+  readonly uploadTurn: (bytes: number) => Promise<unknown>;
   /** One upload or download runs at a time, which limits the memory. */
   readonly transfer: { isBusy: boolean };
   /** Called when work in the background has ended. */
@@ -147,8 +151,9 @@ export class StoredParts {
     if (unstored !== undefined && objects!.mayUpload && mayTransfer) return this.#transfer(this.#upload(unstored));
     const awaited = Math.min(unstored?.first ?? objects!.to, this.#uncovered()[0]?.from ?? objects!.to);
     if (awaited < objects!.to && !objects!.mayUpload && nowMs >= this.#listing.nextMs) return this.#listFrom(awaited);
+    if (refillBytes <= 0 || !mayTransfer) return undefined;
     const stub = this.#parts.all.findLast((part) => part.object !== undefined && this.#isWhole(part));
-    if (stub !== undefined && stub.dataBytes < refillBytes && mayTransfer) return this.#transfer(this.#download(stub));
+    if (stub !== undefined && stub.dataBytes < refillBytes) return this.#transfer(this.#download(stub));
     return undefined;
   }
 
@@ -266,25 +271,15 @@ export class StoredParts {
 
   /** Undefined if the object is missing or damaged. */
   async #headOf({ key, first, next, epoch }: PartObject): Promise<Head | undefined> {
-    const read = async (to: number): Promise<Buffer> => {
+    const head = await remoteHead(async (to) => {
       const bytes = await this.#tools.readObject({ key, from: 0, to });
       if (bytes === 'down') throw new Error(`${key} cannot be read`);
       if (bytes === 'missing') this.#listAllSoon();
-      return typeof bytes === 'string' ? Buffer.alloc(0) : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
-    };
-    let bytes = await read(DESCRIPTION_BYTES);
-    const length = bytes.length < DESCRIPTION_BYTES ? 0 : HEAD_BYTES + bytes.readUInt32LE(4);
-    if (length > bytes.length) bytes = await read(length);
-    try {
-      const head = headIn(bytes, key);
-      const { description: own } = head;
-      const fits =
-        own.first === first && own.next === next && own.epoch === epoch && own.analyzer === this.#own.analyzer;
-      return fits ? head : undefined;
-    } catch (error) {
-      if (error instanceof DamagedStoreError) return undefined;
-      throw error;
-    }
+      return typeof bytes === 'string' ? new Uint8Array() : bytes;
+    });
+    const own = head?.description;
+    const fits = own?.first === first && own.next === next && own.epoch === epoch;
+    return fits && own.analyzer === this.#own.analyzer ? head : undefined;
   }
 
   async #transfer(work: Promise<void>): Promise<void> {
@@ -300,6 +295,7 @@ export class StoredParts {
     // At once, since the file may leave the disk.
     const [own, bytes] = [this.#own, readFileSync(part.path)];
     const { first, next, epoch, checksum } = part;
+    await this.#tools.uploadTurn(bytes.length);
     const lastEpoch = own.epochs.at(-1)?.[0] ?? 0;
     if (this.#writer.epoch !== lastEpoch) this.#writer = { name: randomBytes(8).toString('hex'), epoch: lastEpoch };
     const writer = this.#writer.name;
@@ -325,7 +321,7 @@ export class StoredParts {
 
   async #download(stub: KnownPart): Promise<void> {
     const { key } = stub.object!;
-    const bytes = await this.#tools.downloadObject(key);
+    const bytes = await this.#tools.downloadObject({ key, bytes: stub.dataBytes });
     if (this.#work === 'closed' || !this.#parts.all.includes(stub)) return;
     if (bytes !== 'missing' && this.#parts.refill(stub, Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)))
       return;

@@ -1,5 +1,5 @@
 import { crc32c } from '@node-rs/crc32';
-import { HEAD_BYTES, headIn, type Origin } from './part-file.ts';
+import { descriptionText, HEAD_BYTES, headIn, type Origin } from './part-file.ts';
 
 /**
  * Gives the bytes of another replica's part the revision of this one. False if the part is outdated there, or has
@@ -13,7 +13,7 @@ export function adoptPart(
 ): boolean {
   const { description, dataAt } = headIn(bytes, 'the copy of a part');
   const text = bytes.subarray(HEAD_BYTES, dataAt);
-  const adopted = Buffer.from(JSON.stringify({ ...description, revision: own.revision }));
+  const adopted = Buffer.from(descriptionText({ ...description, revision: own.revision }));
   const isCurrent = description.revision === (theirRevision ?? description.revision);
   if (!isCurrent || description.analyzer !== own.analyzer || adopted.length > text.length) return false;
   text.fill(' ').set(adopted);

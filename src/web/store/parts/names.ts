@@ -11,6 +11,11 @@ export interface Part {
   readonly next: number;
 }
 
+export interface Offsets {
+  readonly from: number;
+  readonly to: number;
+}
+
 /** In the folder of all indexes. Each SQL process has a folder in it. */
 export const LINK_FOLDER = 'in-use';
 /** In the same folder, with one for each table of keys. */
@@ -68,6 +73,17 @@ export function partsNamed(folder: string, names: readonly string[]): Part[] {
   const parts: Part[] = [];
   for (const part of found) if (part.first >= (parts.at(-1)?.next ?? 0)) parts.push(part);
   return parts;
+}
+
+/** For parts in the order of their first offsets. */
+export function joinedOffsets(parts: readonly Omit<Part, 'path'>[]): Offsets[] {
+  const spans: { from: number; to: number }[] = [];
+  for (const { first, next } of parts) {
+    const last = spans.at(-1);
+    if (last !== undefined && first <= last.to) last.to = Math.max(last.to, next);
+    else spans.push({ from: first, to: next });
+  }
+  return spans;
 }
 
 /** The leader epoch of an offset; 0 if the log no longer knows it. */

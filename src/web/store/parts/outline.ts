@@ -1,5 +1,5 @@
 import { crc32c } from '@node-rs/crc32';
-import { type Description, HEAD_BYTES, type Head, MAGIC } from './part-file.ts';
+import { type Description, descriptionText, HEAD_BYTES, type Head, MAGIC } from './part-file.ts';
 import { writeWhole } from './part-writer.ts';
 
 /**
@@ -10,13 +10,13 @@ export function writeOutline(path: string, description: Description): void {
   writeDescription(path, { ...description, isOutline: true });
 }
 
-/** A stub is the description of a part whose data is in the object store. Queries read it like the part itself. */
+/** A stub is the description of a part whose data is in the object store, or on another node. Queries read it like the part itself. */
 export function writeStub(path: string, { description, dataAt }: Head, key: string, revision: string): void {
   writeDescription(path, { ...description, revision, object: { key, dataAt } });
 }
 
-function writeDescription(path: string, description: Description): void {
-  const text = Buffer.from(JSON.stringify(description));
+export function writeDescription(path: string, description: Description): void {
+  const text = Buffer.from(descriptionText(description));
   const head = Buffer.alloc(HEAD_BYTES);
   head.write(MAGIC);
   head.writeUInt32LE(text.length, 4);

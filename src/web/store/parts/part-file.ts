@@ -2,6 +2,7 @@ import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { crc32c } from '@node-rs/crc32';
 import { LRUCache } from 'lru-cache';
 import type { AnalyzerName } from '../../../config/index.ts';
+import type { Bounds } from '../columns/bounds.ts';
 import { Column, Placement } from '../columns/column.ts';
 import { aligned } from '../columns/levels.ts';
 import { type Chunk, pageContent, type Section } from '../columns/pages.ts';
@@ -11,7 +12,7 @@ import { ObjectBytes } from '../objects/object-bytes.ts';
 
 export const MAGIC = 'PAR1';
 /** Raise this when columns or terms change. Parts of another format are built again. */
-export const FORMAT = 16;
+export const FORMAT = 17;
 /** The magic number, the length and checksum of the description, and the checksum of Parquet's footer. */
 export const HEAD_BYTES = 16;
 /** Maximum size of the descriptions that a thread keeps. */
@@ -41,20 +42,29 @@ export interface Undecoded {
   readonly reason: string;
 }
 
-/** JSON before the first column, where Parquet allows any bytes. It saves parsing the footer, and has checksums. */
-export interface Description extends Origin {
+/** The first line of a description. It is enough to choose among parts, of which a topic can have 100,000. */
+export interface Summary extends Origin {
   readonly format: number;
   readonly rowCount: number;
   /** Estimated size of the values, with repeated texts counted once; at least that of the largest column with all of them. */
   readonly bytes: number;
   /** The first key and value that could not be decoded. */
   readonly undecoded: Readonly<Partial<Record<'key' | 'value', Undecoded>>>;
-  readonly shape: Shape<Chunk>;
   readonly dataBytes: number;
+  /** The footer behind the data is at most this long. */
+  readonly footerBytes: number;
+  readonly hasKeys: boolean;
+  /** See `timeBounds`. */
+  readonly times: Readonly<Record<string, Bounds | null>>;
   /** The file has no data: see outline.ts. */
   readonly isOutline?: true;
   /** The file is a stub: its data is in the object store, where it begins at `dataAt`. */
   readonly object?: { readonly key: string; readonly dataAt: number };
+}
+
+/** Two lines of JSON before the first column, where Parquet allows any bytes. They save parsing the footer, and have checksums. */
+export interface Description extends Summary {
+  readonly shape: Shape<Chunk>;
 }
 
 export interface Head {
@@ -67,7 +77,7 @@ export interface Head {
 /** By path. Parts never change, and their names are not used again. */
 const heads = new LRUCache<string, Head>({ maxSize: CACHE_BYTES, sizeCalculation: ({ dataAt }) => dataAt });
 
-/** For bytes that are only checked. It stays in the processor's cache. */
+/** For bytes that are only checked or parsed. It stays in the processor's cache. */
 const piece = Buffer.allocUnsafeSlow(2 ** 17);
 
 /** Throws DamagedStoreError, and errors of the file system. */
@@ -82,15 +92,48 @@ export function headOf(path: string): Head {
   return file.head;
 }
 
+/** As `headOf`, in a tenth of the time, and without a cache. */
+export function summaryOf(path: string): { readonly summary: Summary; readonly checksum: number } {
+  const handle = openSync(path, 'r');
+  try {
+    const bytes = headBytes(handle, path);
+    return { summary: summaryIn(bytes, path), checksum: bytes.readUInt32LE(12) };
+  } finally {
+    closeSync(handle);
+  }
+}
+
+export function descriptionText({ shape, ...summary }: Description): string {
+  return `${JSON.stringify(summary)}\n${JSON.stringify(shape)}`;
+}
+
+/** Where the data of the part begins that has these first bytes. */
+export function dataAtIn(bytes: Buffer): number {
+  return HEAD_BYTES + (bytes.length < HEAD_BYTES ? 0 : bytes.readUInt32LE(4));
+}
+
 /** The head in the first bytes of a part. Throws DamagedStoreError. */
 export function headIn(bytes: Buffer, path: string): Head {
-  const dataAt = HEAD_BYTES + (bytes.length < HEAD_BYTES ? 0 : bytes.readUInt32LE(4));
-  const text = bytes.subarray(HEAD_BYTES, dataAt);
-  const isWhole = bytes.toString('latin1', 0, 4) === MAGIC && text.length > 0 && dataAt <= bytes.length;
+  const [summary, dataAt] = [summaryIn(bytes, path), dataAtIn(bytes)];
+  const shape = JSON.parse(bytes.toString('utf8', bytes.indexOf('\n', HEAD_BYTES), dataAt)) as Shape<Chunk>;
+  return { description: { ...summary, shape }, dataAt, checksum: bytes.readUInt32LE(12) };
+}
+
+function summaryIn(bytes: Buffer, path: string): Summary {
+  const text = bytes.subarray(HEAD_BYTES, dataAtIn(bytes));
+  const isWhole = bytes.toString('latin1', 0, 4) === MAGIC && text.length > 0 && dataAtIn(bytes) <= bytes.length;
   if (!isWhole || crc32c(text) !== bytes.readUInt32LE(8)) throw damageIn(path);
-  const description = JSON.parse(text.toString()) as Description;
-  if (description.format !== FORMAT) throw new DamagedStoreError(`${path} is of another release`);
-  return { description, dataAt, checksum: bytes.readUInt32LE(12) };
+  const summary = JSON.parse(text.subarray(0, text.indexOf('\n') >>> 0).toString()) as Summary;
+  if (summary.format !== FORMAT) throw new DamagedStoreError(`${path} is of another release`);
+  return summary;
+}
+
+/** They are valid until the next call. */
+function headBytes(handle: number, path: string): Buffer {
+  const length = dataAtIn(piece.subarray(0, readSync(handle, piece, 0, HEAD_BYTES, 0)));
+  if (length > piece.length && length > fstatSync(handle).size) throw damageIn(path);
+  const bytes = length > piece.length ? Buffer.allocUnsafe(length) : piece;
+  return bytes.subarray(0, readSync(handle, bytes, 0, length, 0));
 }
 
 function damageIn(path: string): DamagedStoreError {
@@ -164,9 +207,7 @@ export class PartFile implements Disposable {
   }
 
   #readHead(): Head {
-    const length = this.#read(0, HEAD_BYTES).readUInt32LE(4);
-    if (length > fstatSync(this.#handle).size) throw this.#damage();
-    const head = headIn(this.#read(0, HEAD_BYTES + length), this.path);
+    const head = headIn(headBytes(this.#handle, this.path), this.path);
     heads.set(this.path, head);
     return head;
   }

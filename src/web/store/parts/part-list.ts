@@ -1,12 +1,19 @@
 import { mkdirSync, rmSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { PRIVATE_FOLDER } from '../../../base/index.ts';
-import { shapeAt } from '../columns/shape.ts';
 import { adoptPart } from './copy.ts';
 import { mergedRows, rowsOf } from './merge.ts';
-import { namesIn, newPart, type Part, partsIn } from './names.ts';
+import { joinedOffsets, namesIn, newPart, type Offsets, type Part, partsIn } from './names.ts';
 import { writeOutline, writeStub } from './outline.ts';
-import { DamagedStoreError, type Description, type Head, headOf, type Origin, PartFile } from './part-file.ts';
+import {
+  DamagedStoreError,
+  type Description,
+  type Head,
+  headOf,
+  type Origin,
+  PartFile,
+  summaryOf,
+} from './part-file.ts';
 import { type Rows, writePart, writeWhole } from './part-writer.ts';
 
 /** A part whose records name more schemas is not used, because each query would have to check all of them. */
@@ -53,6 +60,7 @@ export class PartList {
   readonly #folder: string;
   readonly #rowsMax: number;
   readonly #onDamage: (path: string) => void;
+  #joined: { readonly all: readonly KnownPart[]; readonly spans: readonly Offsets[] } | undefined;
   #replaced: (Part & { readonly untilMs: number })[] = [];
 
   /** Deletes all else in the folder: drafts, damaged and replaced parts, and the files of earlier releases. */
@@ -72,6 +80,12 @@ export class PartList {
     const own = new Set(this.all.map(({ path }) => basename(path)));
     for (const name of namesIn(folder))
       if (!own.has(name)) rmSync(join(folder, name), { recursive: true, force: true });
+  }
+
+  /** The offsets of all parts, joined. The indexer asks several times a second, also if there are 100,000. */
+  get spans(): readonly Offsets[] {
+    if (this.#joined?.all !== this.all) this.#joined = { all: this.all, spans: joinedOffsets(this.all) };
+    return this.#joined.spans;
   }
 
   /** Writes a part, in place of those that it overlaps. */
@@ -200,10 +214,9 @@ export class PartList {
   }
 
   #known(part: Part): KnownPart {
-    const { description, checksum } = headOf(part.path);
-    const { epoch, revision, analyzer, rowCount, bytes, shape, dataBytes, object } = description;
+    const { summary, checksum } = summaryOf(part.path);
+    const { epoch, revision, analyzer, rowCount, bytes, hasKeys, dataBytes, object } = summary;
     const weight = Math.max(Math.max(1, rowCount) / this.#rowsMax, bytes / BYTES_MAX);
-    const hasKeys = shapeAt(shape, ['_key']) !== undefined;
     return {
       ...part,
       epoch,
@@ -212,7 +225,7 @@ export class PartList {
       rowCount,
       weight,
       hasKeys,
-      isOutline: description.isOutline === true || object !== undefined,
+      isOutline: summary.isOutline === true || object !== undefined,
       object,
       checksum,
       addedMs: performance.now(),

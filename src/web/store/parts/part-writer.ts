@@ -3,6 +3,7 @@ import { crc32c } from '@node-rs/crc32';
 import { ByteWriter } from 'hyparquet-writer/src/bytewriter.js';
 import { writeMetadata } from 'hyparquet-writer/src/metadata.js';
 import { Analyzer } from '../../values/index.ts';
+import { timeBounds } from '../columns/bounds.ts';
 import { withoutCodes } from '../columns/dictionary.ts';
 import type { ColumnData } from '../columns/levels.ts';
 import { type Chunk, encodeChunk, type Section, sectionOf } from '../columns/pages.ts';
@@ -13,13 +14,14 @@ import {
   type Path,
   REST,
   type Shape,
+  shapeAt,
   VALUE_KINDS,
   type ValueKind,
 } from '../columns/shape.ts';
 import type { Texts } from '../columns/texts.ts';
 import { timesOf } from '../columns/times.ts';
 import { encodeTerms } from '../terms/terms-writer.ts';
-import { type Description, FORMAT, HEAD_BYTES, MAGIC, type Origin } from './part-file.ts';
+import { type Description, descriptionText, FORMAT, HEAD_BYTES, MAGIC, type Origin } from './part-file.ts';
 
 type Metadata = Parameters<typeof writeMetadata>[1];
 type SchemaElement = Metadata['schema'][number];
@@ -45,8 +47,12 @@ export interface Rows extends Pick<Description, 'rowCount' | 'bytes' | 'undecode
 export function writePart(path: string, origin: Origin, rows: Rows): void {
   const { rowCount, bytes, undecoded } = rows;
   const layout = new Layout(rows, new Analyzer(origin.analyzer));
-  const description: Description = { format: FORMAT, ...origin, rowCount, bytes, undecoded, ...layout.result };
-  const text = Buffer.from(JSON.stringify(description) + ' '.repeat(REVISION_ROOM));
+  const { shape, dataBytes } = layout.result;
+  // The footer has the places of the columns, which depend on the length of the description.
+  const footerBytes = layout.footer(2 ** 32).length;
+  const facts = { dataBytes, footerBytes, hasKeys: shapeAt(shape, ['_key']) !== undefined, times: timeBounds(shape) };
+  const description: Description = { format: FORMAT, ...origin, rowCount, bytes, undecoded, ...facts, shape };
+  const text = Buffer.from(descriptionText(description) + ' '.repeat(REVISION_ROOM));
   const footer = layout.footer(HEAD_BYTES + text.length);
   const head = Buffer.alloc(HEAD_BYTES);
   head.write(MAGIC);

@@ -6,15 +6,13 @@ import { isMissingPath, LongSteps } from '../../../base/index.ts';
 import type { SearchablePartition } from '../../api/index.ts';
 import type { ScanRange } from '../../scan/index.ts';
 import { epochAt, hasDiverged, partsIn } from './names.ts';
-import { DamagedStoreError, type Description, describePart } from './part-file.ts';
+import { DamagedStoreError, type Summary, summaryOf } from './part-file.ts';
 import { SCHEMAS_MAX } from './part-list.ts';
 
 /** A partition that has a store on this node, as the server has just described it. Plain data. */
 export interface StoredPartition extends SearchablePartition {
   readonly folder: string;
 }
-
-type Summary = Omit<Description, 'shape'>;
 
 /** By path. */
 const summaries = new LRUCache<string, Summary>({
@@ -25,7 +23,7 @@ const summaries = new LRUCache<string, Summary>({
 /** A part, with those of its offsets that a query needs. */
 export interface UsablePart extends ScanRange {
   readonly path: string;
-  /** A topic can have 100,000 parts, so their shapes are loaded only when they are read: see `describePart`. */
+  /** `describePart` gives the rest of its description. */
   readonly summary: Summary;
   /** False: compaction may have removed some of its records, so its matches are only candidates. */
   readonly isExact: boolean;
@@ -72,7 +70,7 @@ export function presentPart(part: UsablePart): UsablePart {
   if (existsSync(part.path)) return part;
   const { first, next, epoch, revision, analyzer, schemas } = part.summary;
   const path = partsIn(dirname(part.path)).find((each) => each.first <= part.from && each.next === next)?.path;
-  const summary = path === undefined ? undefined : summaryOf(path);
+  const summary = path === undefined ? undefined : keptSummary(path);
   const isSame =
     summary?.first === first &&
     summary.isOutline !== true &&
@@ -83,10 +81,10 @@ export function presentPart(part: UsablePart): UsablePart {
   return isSame ? { ...part, path: path!, summary } : part;
 }
 
-function summaryOf(path: string): Summary {
+function keptSummary(path: string): Summary {
   const known = summaries.get(path);
   if (known !== undefined) return known;
-  const { shape: _, ...summary } = describePart(path);
+  const { summary } = summaryOf(path);
   summaries.set(path, summary);
   return summary;
 }
@@ -104,7 +102,7 @@ function* partsFor(
     ];
     if (from >= to) continue;
     try {
-      const summary = summaryOf(path);
+      const summary = keptSummary(path);
       if (summary.schemas.length > SCHEMAS_MAX || hasDiverged(own, summary)) continue;
       // Of a part that ends behind the log, only the last epoch is known, so the log's must be that one.
       if (next > own.to && epochAt(own, own.to - 1) !== summary.epoch) continue;

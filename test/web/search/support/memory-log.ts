@@ -30,7 +30,8 @@ export class MemoryLog {
   /** The object store, for a partition with `facts.objects`. */
   objects: Omit<ObjectTools, keyof LogSource> = {
     readObject: async () => 'down',
-    downloadObject: assert.fail,
+    downloadObject: async () => assert.fail(),
+    uploadTurn: async () => assert.fail(),
     listObjects: async () => assert.fail(),
     putObject: async () => assert.fail(),
     transfer: { isBusy: false },
