@@ -15,6 +15,7 @@ const TABLE: readonly (readonly [name: string, shows: string, takes?: string])[]
   ['storage/azure', 'the client of Azure works with Azurite, with each kind of credentials and through a server', ''],
   ['storage/tiered', 'three clients read a topic in an object store under faults, and after the loss of all nodes'],
   ['storage/stored-index', 'searches in an object store stay exact while leaders and the store are killed in uploads'],
+  ['storage/stored-search', 'searches in an object store with two event loops, and after a restore'],
   ['storage/backup', 'a backup of a topic of Apache Kafka is restored on Chronik'],
   ['storage/object-store-costs', 'counts the requests to the object store', '[MEGABYTES] [SEGMENT_MEBIBYTES]'],
 

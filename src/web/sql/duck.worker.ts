@@ -1,8 +1,8 @@
 // The SQL engine's thread. It blocks while the log is read, which leaves the process's main thread free for reading and
 // for messages of its parent.
 import { type MessagePort, parentPort, workerData } from 'node:worker_threads';
-import { DuckDBInstance } from '@duckdb/node-api';
-import { Channel, type ChannelMessage } from '../../base/index.ts';
+import { DuckDBInstance, type DuckDBMaterializedResult } from '@duckdb/node-api';
+import { Channel, type ChannelMessage, Limiter } from '../../base/index.ts';
 import { boundValues } from './duck/bound-values.ts';
 import { DuckRows } from './duck/duck-rows.ts';
 import { functionsSql } from './duck/functions.ts';
@@ -62,11 +62,25 @@ for (const setting of [
   await connection.run(`set ${setting}`);
 
 const rows = new DuckRows(connection, tell, start.memoryBytes);
+const statements = new Limiter(1);
+// Each query needs these, and preparing one takes longer than running it.
+const converters = {
+  parse: await connection.prepare('select json_serialize_sql($1::varchar)'),
+  print: await connection.prepare('select json_deserialize_sql($1::json)'),
+};
+
+function textsOf(result: DuckDBMaterializedResult): (string | null)[][] {
+  const all = Array.from({ length: result.chunkCount }, (_, at) => result.getChunk(at).getRows());
+  return all.flat().map((row) => row.map((value) => (value === null ? null : String(value))));
+}
+
 const channel = new Channel((message) => port.postMessage(message), {
-  async ask({ sql, values }) {
-    const reader = await connection.runAndReadAll(sql, ...boundValues(values));
-    return reader.getRows().map((row) => row.map((value) => (value === null ? null : String(value))));
-  },
+  ask: ({ sql, values }) => statements.run(async () => textsOf(await connection.run(sql, ...boundValues(values)))),
+  convert: ({ kind, text }) =>
+    statements.run(async () => {
+      converters[kind].bindVarchar(1, text);
+      return textsOf(await converters[kind].run())[0]![0]!;
+    }),
 } satisfies DuckMethods);
 port.on('message', (message: ToDuck | ChannelMessage) => {
   if (channel.receive(message)) return;

@@ -51,7 +51,7 @@ export class EngineProcess {
     this.services = services;
     const methods: EngineQuestions = {
       ...schemaMethods(services.schemas),
-      ...storeAnswers(services, () => this.#querySignal),
+      ...storeAnswers(services, this.#linkFolder, () => this.#querySignal),
       source: (topic) => scanSource(services, topic),
       views: () => services.host.ownNode.ask('savedViews', { user: services.user }),
       compacted: async (topics) =>

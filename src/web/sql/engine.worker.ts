@@ -81,7 +81,7 @@ async function open({ address, limits, folder: own, linkFolder }: EngineStart): 
 function storeIn(linkFolder: string): EngineParts['store'] {
   return {
     folder: linkFolder,
-    partitionsOf: (topic, topicId) => channel.call('storedPartitions', { topic, topicId }),
+    partitionsOf: (which) => channel.call('storedPartitions', which),
     fill: (filling) => channel.call('fillPart', filling),
     invalidate: (file) => void channel.call('invalidFile', file).catch(() => {}),
     report: (problem) => void channel.call('storeProblem', problem).catch(() => {}),

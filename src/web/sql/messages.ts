@@ -157,7 +157,12 @@ export interface TopicMarks {
 export interface StoreQuestions {
   /** Null for `ids` if the topic has none, and for `current` if the engine has to compare the keys itself. */
   readonly marks: (question: MarksQuestion) => Promise<TopicMarks | null>;
-  readonly storedPartitions: (topic: { topic: string; topicId: string }) => Promise<readonly StoredPartition[]>;
+  /** Those of the ranges that have parts on this node or another. None if the user may not read the topic. */
+  readonly storedPartitions: (which: {
+    readonly topic: string;
+    readonly topicId: string;
+    readonly ranges: readonly ScanRange[];
+  }) => Promise<readonly StoredPartition[]>;
   /** Rejects if the disk has no room. */
   readonly fillPart: (filling: FileFilling) => Promise<ReadFailure | null>;
   readonly invalidFile: (file: InvalidFile) => Promise<void>;

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { globSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
@@ -42,6 +42,7 @@ before(async () => {
         'listener.name.sasl_plaintext.plain.sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required user_ada="secret" user_eve="secret";',
         'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer',
         'super.users=User:ANONYMOUS',
+        'sql.niceness=0',
       ].flatMap((each) => ['--set', each]);
       const args = `--bind-addr 127.0.0.1 --metrics-port -1 --search-port ${id === 4 ? -1 : web} --data-dir`.split(' ');
       const command = parseServerOptions(
@@ -116,6 +117,30 @@ test('each node answers from the parts of all nodes, with the hits that a user m
   const scored = await Promise.all(ASKED.map((node) => search(node, 'single', { query, sort: ['_score'], size: 400 })));
   assert.ok(scored.every((each) => isFromParts(each)));
   for (const { hits } of scored) assert.deepEqual(hits, scored[0].hits);
+});
+
+async function sql(query: string, user = 'ada') {
+  const response = await fetch(`http://127.0.0.1:${nodes[0]!.web}/_sql`, {
+    method: 'POST',
+    headers: { 'content-type': 'application/json', authorization: `Basic ${btoa(`${user}:secret`)}` },
+    body: JSON.stringify({ query, format: 'events', timeout_secs: 100 }),
+  });
+  const text = await response.text();
+  const all = (name: string) =>
+    text
+      .trim()
+      .split('\n')
+      .flatMap((line) => JSON.parse(line)[name] ?? []);
+  return { text, rows: all('rows').map(String), progress: all('progress').at(-1) };
+}
+
+test('SQL fetches the columns of other nodes, and leaves none on the disk', async () => {
+  const answer = await sql("select count(*), sum(n) from single where text like 'word7%'");
+  assert.deepEqual([answer.rows, isFromParts(answer)], [[`1200,${(1_200 * (7 + 11_997)) / 2}`], true]);
+  const joined = await sql('select count(*) from single a join single b on a.n = b.n + 1');
+  assert.deepEqual(joined.rows, [`${PARTITIONS * EACH - 1}`]);
+  assert.deepEqual(globSync(join(folder, '1/search/in-use/*/*')), []);
+  assert.match((await sql('select sum(n) from single', 'eve')).text, /TOPIC_AUTHORIZATION_FAILED/);
 });
 
 test('a user without Read gets nothing from the node that is asked, or from the others', async () => {

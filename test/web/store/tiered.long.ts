@@ -47,14 +47,15 @@ async function sendRecords(topic: string, word: string): Promise<void> {
 
 async function inStubs(topic: string): Promise<void> {
   await store.covers(topic);
-  const isStub = (name: string): boolean => {
-    try {
-      return readFileSync(join(store.folder, name)).includes(`"object":{"key":"topics/${topic}/`);
-    } catch {
-      return false;
-    }
-  };
-  await eventually(() => store.wordFiles().some(isStub), 'a stub');
+  await eventually(() => store.wordFiles().some((name) => isStubOf(topic, name)), 'a stub');
+}
+
+function isStubOf(topic: string, name: string): boolean {
+  try {
+    return readFileSync(join(store.folder, name)).includes(`"object":{"key":"topics/${topic}/`);
+  } catch {
+    return false;
+  }
 }
 
 const found = async (topic: string, text = 'word7') => {
@@ -79,6 +80,32 @@ test('search, SQL, Find and keys answer from the object store as from the log', 
   const { places, bytes } = await store.find('logs', 'n:1500');
   assert.ok(places.length === 1 && bytes[0]! <= bytes[1]!);
   assert.match(JSON.stringify(await store.key('logs', { key: 'k5' })), /2005/);
+});
+
+test('SQL fetches no columns of the parts whose bounds its conditions rule out', async () => {
+  const settings = { 'remote.storage.enable': true, 'remote.copy.interval.ms': 1_000 };
+  await store.create('days', 3, settings);
+  for (const day of [0, 1, 2]) {
+    const timeOf = (n: number): string => new Date(Date.UTC(2026, 0, 1 + 3 * day) + 1_000 * n).toISOString();
+    const contentOf = (n: number) => ({ n, day, At: timeOf(n), local: timeOf(n).slice(0, -1), noise: noise(n) });
+    const records = Array.from({ length: 2_000 }, (_, n) => json(contentOf(n)));
+    await store.send('days', records, day);
+  }
+  const stubCount = () => store.wordFiles().filter((name) => isStubOf('days', name)).length;
+  await eventually(() => stubCount() === 3, 'the stubs');
+  await store.covers('days');
+  const count = async (condition: string, more = '') => {
+    const { rows, source } = await store.sql(`select count(n) from days where ${condition}`, more);
+    return `${rows} ${source}`;
+  };
+  assert.equal(await count(`"At" >= '2026-01-04 00:33:19'`), '2001 store');
+  assert.equal(await count("local <= '2026-01-03 16:00'", ',"time_zone":"America/Los_Angeles"'), '2000 store');
+  assert.equal(await count("local < '2026-01-04 00:00:05'", ',"time_zone":"Asia/Tokyo"'), '2005 store');
+  // A query that still needs one of these objects scans.
+  for (const path of objectsOf('days')) if (!path.includes('/1/parts/')) rmSync(path);
+  assert.equal(await count('day = 1 and n < 10'), '10 store');
+  assert.equal(await count(`"At" between '2026-01-02' and '2026-01-04T02:00:00+02:00'`), '1 store');
+  assert.equal(await count("local > '2026-01-04 00:30' and date '2026-01-07' - interval 1 hour > local"), '199 store');
 });
 
 test('a node without its index uses the objects, and uploads none again', async () => {

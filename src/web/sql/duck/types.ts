@@ -94,6 +94,7 @@ export interface DuckMethods {
     readonly sql: string;
     readonly values: readonly Parameter[];
   }): Promise<readonly (readonly (string | null)[])[]>;
+  convert(given: { readonly kind: 'parse' | 'print'; readonly text: string }): Promise<string>;
 }
 
 export type ToDuck =

@@ -9,17 +9,22 @@ export interface Bounds {
   readonly fromOffset: number;
   readonly toOffset: number;
   readonly fromMs: number;
+  /** What each row of the result meets, also in its other columns. */
+  readonly conditions: readonly Condition[];
 }
 
 export const NO_BOUNDS: Bounds = {
   fromOffset: 0,
   toOffset: Number.POSITIVE_INFINITY,
   fromMs: Number.NEGATIVE_INFINITY,
+  conditions: [],
 };
 
+type Limits = readonly [min: number, max: number];
 type PartitionTest = (partition: number) => boolean;
 type Comparison = '=' | '<' | '<=' | '>' | '>=';
-interface Condition {
+export interface Condition {
+  /** In lower case. */
   readonly column: string;
   readonly comparison: Comparison;
   readonly value: SyntaxNode;
@@ -34,12 +39,13 @@ const COMPARISONS: Readonly<Record<string, Comparison>> = {
 };
 const MIRRORED: Readonly<Record<Comparison, Comparison>> = { '=': '=', '<': '>', '<=': '>=', '>': '<', '>=': '<=' };
 
-/**
- * Functions that are safe to evaluate before the query runs, given constant arguments.
- * Clock functions such as now() then return an earlier time, which only widens the bounds.
- */
+/** Before the query runs, these return an earlier time. That only widens a lower bound. */
+const CLOCKS = new Set(
+  'now get_current_timestamp current_timestamp transaction_timestamp today current_date'.split(' '),
+);
+/** Functions that are safe to evaluate before the query runs, given constant arguments. */
 const CONSTANT_FUNCTIONS = new Set(
-  'now get_current_timestamp current_timestamp transaction_timestamp today current_date + - * / trunc to_milliseconds to_seconds to_minutes to_hours to_days to_weeks to_months to_years date_trunc epoch_ms to_timestamp make_date make_timestamp make_timestamptz timezone chronik_postgres to_microseconds year month day hour minute microsecond'.split(
+  '+ - * / trunc to_milliseconds to_seconds to_minutes to_hours to_days to_weeks to_months to_years date_trunc epoch_ms to_timestamp make_date make_timestamp make_timestamptz timezone chronik_postgres to_microseconds year month day hour minute microsecond'.split(
     ' ',
   ),
 );
@@ -64,22 +70,42 @@ export async function boundsOf(statement: SyntaxNode, table: TableReference, duc
       if (test !== undefined) partitionTests.push(test);
     }
   });
-  const bounds = { ...NO_BOUNDS, partitions: (partition: number) => partitionTests.every((test) => test(partition)) };
+  const starts = conditions.filter(({ column, comparison }) => column === '_timestamp' && !comparison.includes('<'));
+  const [fromMs] = await timeLimits(starts, duck);
+  const partitions = (partition: number): boolean => partitionTests.every((test) => test(partition));
+  const bounds = { ...NO_BOUNDS, partitions, fromMs, conditions };
   for (const { column, comparison, value } of conditions) {
-    if (column === '_timestamp') {
-      if (comparison === '<' || comparison === '<=') continue;
-      const ms = await milliseconds(value, duck);
-      if (ms !== undefined) bounds.fromMs = Math.max(bounds.fromMs, ms);
-      continue;
-    }
     const number = constantOf(value);
-    if (number === undefined || column === '_partition') continue;
+    if (number === undefined || column !== '_offset') continue;
     const from = comparison === '>' ? number + 1 : number;
     const to = comparison === '<' ? number : number + 1;
     if (comparison !== '<' && comparison !== '<=') bounds.fromOffset = Math.max(bounds.fromOffset, from);
     if (comparison !== '>' && comparison !== '>=') bounds.toOffset = Math.min(bounds.toOffset, to);
   }
   return bounds;
+}
+
+/** No value that meets these conditions on one column of numbers is outside these. */
+export function numberLimits(conditions: readonly Condition[]): Limits {
+  return limitsOf(
+    conditions,
+    conditions.map(({ value }) => constantOf(value)),
+  );
+}
+
+/** The same for times, in milliseconds. */
+export async function timeLimits(conditions: readonly Condition[], duck: DuckThread): Promise<Limits> {
+  const times = conditions.map(({ comparison, value }) => milliseconds(value, comparison.includes('>'), duck));
+  return limitsOf(conditions, await Promise.all(times));
+}
+
+function limitsOf(conditions: readonly Condition[], values: readonly (number | undefined)[]): Limits {
+  let [min, max] = [Number.NEGATIVE_INFINITY, Number.POSITIVE_INFINITY];
+  for (const [at, { comparison }] of conditions.entries()) {
+    if (!comparison.includes('<')) min = Math.max(min, values[at] ?? min);
+    if (!comparison.includes('>')) max = Math.min(max, values[at] ?? max);
+  }
+  return [min, max];
 }
 
 /** The tables and subqueries of a FROM. */
@@ -101,12 +127,11 @@ function conjunction(condition: SyntaxNode | null): SyntaxNode[] {
   return (condition['children'] as readonly SyntaxNode[]).flatMap(conjunction);
 }
 
-/** The name of the column if the expression is this table's `_partition`, `_offset` or `_timestamp`. */
+/** The name of the column if the expression can only be one of this table, provided that it has one of that name. */
 function columnOf(expression: SyntaxNode, table: TableReference, isAlone: boolean): string | undefined {
   if (expression.type !== 'COLUMN_REF') return undefined;
   const names = (expression['column_names'] as readonly string[]).map((name) => name.toLowerCase());
   const column = names.at(-1)!;
-  if (!['_partition', '_offset', '_timestamp'].includes(column)) return undefined;
   const isMine =
     names.length === 1
       ? isAlone
@@ -129,9 +154,8 @@ function comparisonsOf(node: SyntaxNode, columnOf: (expression: SyntaxNode) => s
   if (comparison === undefined) return [];
   const left = node['left'] as SyntaxNode;
   const right = node['right'] as SyntaxNode;
-  const column = columnOf(left);
+  const [column, mirrored] = [columnOf(left), columnOf(right)];
   if (column !== undefined) return [{ column, comparison, value: right }];
-  const mirrored = columnOf(right);
   return mirrored === undefined ? [] : [{ column: mirrored, comparison: MIRRORED[comparison], value: left }];
 }
 
@@ -168,16 +192,21 @@ function partitionTest(
 }
 
 /** Lets the engine evaluate a constant time expression; undefined if the expression is not constant. */
-async function milliseconds(expression: SyntaxNode, duck: DuckThread): Promise<number | undefined> {
+async function milliseconds(
+  expression: SyntaxNode,
+  mayBeEarly: boolean,
+  duck: DuckThread,
+): Promise<number | undefined> {
   let isConstant = true;
   visit(expression, (node) => {
     const isValue = node.class === undefined || ['CONSTANT', 'CAST', 'TYPE'].includes(node.class);
-    const isFunction = node.class === 'FUNCTION' && CONSTANT_FUNCTIONS.has(String(node['function_name']));
+    const name = String(node['function_name']);
+    const isFunction = node.class === 'FUNCTION' && (CONSTANT_FUNCTIONS.has(name) || (mayBeEarly && CLOCKS.has(name)));
     if (!isValue && !isFunction) isConstant = false;
   });
   if (!isConstant) return undefined;
   try {
-    const [[sql] = []] = await duck.ask('select json_deserialize_sql($1::json)', [serialized(selectOf([expression]))]);
+    const sql = await duck.print(serialized(selectOf([expression])));
     const [[ms] = []] = await duck.ask(`select epoch_ms(time::${duck.timeType}) from (${sql}) as t(time)`);
     return ms == null ? undefined : Number(ms);
   } catch {

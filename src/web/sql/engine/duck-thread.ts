@@ -7,6 +7,10 @@ import { unknownZone } from '../time-zone.ts';
 /** An error with the engine's original message. */
 export class DuckError extends Error {}
 
+function throwDuckError({ message }: Error): never {
+  throw new DuckError(message);
+}
+
 /** The thread with the SQL engine. */
 export class DuckThread {
   /** Rejects if the engine cannot start. */
@@ -36,9 +40,22 @@ export class DuckThread {
 
   /** Runs a short internal statement and returns its rows as strings. Throws DuckError. */
   ask(sql: string, values: readonly Parameter[] = []): ReturnType<DuckMethods['ask']> {
-    return this.#thread.call('ask', { sql, values }).catch((error: Error) => {
-      throw new DuckError(error.message);
-    });
+    return this.#thread.call('ask', { sql, values }).catch(throwDuckError);
+  }
+
+  /** Runs a statement before all later ones. If it fails, the process ends, since the next query must not depend on it. */
+  cleanUp(sql: string): void {
+    this.ask(sql).catch(() => process.exit(1));
+  }
+
+  /** The syntax tree of a text as JSON, or the error in it. Throws DuckError. */
+  parse(sql: string): Promise<string> {
+    return this.#thread.call('convert', { kind: 'parse', text: sql }).catch(throwDuckError);
+  }
+
+  /** The text of such a tree. Throws DuckError. */
+  print(tree: string): Promise<string> {
+    return this.#thread.call('convert', { kind: 'print', text: tree }).catch(throwDuckError);
   }
 
   /** The type of the timestamp columns of topics. */

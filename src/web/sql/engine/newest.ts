@@ -41,7 +41,7 @@ export async function readOnlyNewest(
     if (message.kind === 'scan') void feeds.feed(view, message.columns, message.port);
   };
   try {
-    const [[sql] = []] = await duck.ask('select json_deserialize_sql($1::json)', [serialized(statement)]);
+    const sql = await duck.print(serialized(statement));
     for (let records = Math.max(FIRST_RECORDS, 2 * rowCount); records * GROWTH < total; records *= GROWTH) {
       view.ranges = all.map((range) => ({ ...range, from: Math.max(range.from, range.to - records) }));
       const least = column === '_offset' ? 'min(place)' : 'epoch_ms(min(place))';

@@ -1,7 +1,7 @@
 import type { KafkaClient } from '../../../client/index.ts';
 import type { Decoder } from '../../../decoding/index.ts';
 import type { ScanSource } from '../../scan/index.ts';
-import type { InvalidFile, StoredPartition } from '../../store/index.ts';
+import type { InvalidFile } from '../../store/index.ts';
 import type { EngineQuestions, FromEngine, StoreQuestions } from '../messages.ts';
 import type { Catalog } from './catalog.ts';
 import type { DuckThread } from './duck-thread.ts';
@@ -10,8 +10,7 @@ import type { DuckThread } from './duck-thread.ts';
 export interface Store {
   /** The only folder from which the engine can read them. It is empty between queries. */
   readonly folder: string;
-  /** Returns none if the user may not read the topic. */
-  partitionsOf(topic: string, topicId: string): Promise<readonly StoredPartition[]>;
+  readonly partitionsOf: StoreQuestions['storedPartitions'];
   readonly fill: StoreQuestions['fillPart'];
   readonly invalidate: (file: InvalidFile) => void;
   /** Writes to the server's log. */

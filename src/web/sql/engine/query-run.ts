@@ -217,7 +217,7 @@ export class QueryRun {
           throw await this.#explain(translated ? located(outcome, this.#syntax.statement) : outcome);
       } finally {
         this.#signal.removeEventListener('abort', interrupt);
-        await views.drop();
+        views.drop();
       }
     }
   }
@@ -242,7 +242,7 @@ export class QueryRun {
       if (mayAdapt && (await this.#adaptation.adapt(failure, views, syntax))) return 'adapted';
       throw await this.#explain(failure);
     } finally {
-      await views.drop();
+      views.drop();
     }
   }
 

@@ -67,8 +67,7 @@ const ONLY_QUERIES = 'only queries work here: nothing can be changed with SQL';
  * functions that never reach the engine.
  */
 export async function parseQuery(duck: DuckThread, sql: string, translated: readonly string[] = []): Promise<Syntax> {
-  const [[text] = []] = await duck.ask('select json_serialize_sql($1::varchar)', [sql]);
-  const parsed = JSON.parse(text!, keepDigits as never) as Serialized;
+  const parsed = JSON.parse(await duck.parse(sql), keepDigits as never) as Serialized;
   if (parsed.error) {
     // DuckDB's error type for statements other than queries.
     if (parsed.error_type === 'not implemented') {

@@ -182,6 +182,9 @@ export class Views {
     const { duck, catalog, findSource } = this.#parts;
     const { syntax, uses } = query;
     const { topic, keyType, valueType } = table;
+    const source = findSource(topic);
+    // An error of the steps before it is reported first.
+    source.catch(() => {});
     let read = this.#reads.get(key);
     if (read === undefined) {
       const all = query.isDeclared ? [] : await catalog.ranges(topic, bounds, (gap) => this.#onGap(topic, gap));
@@ -215,13 +218,17 @@ export class Views {
       await duck.ask(definition(name, counting(rows)));
     };
     const hasWindow = query.saved?.window !== undefined;
-    const stored = await read.storedRows({ id, table, columns, typed, hasWindow }, query, createView);
+    const stored = await read.storedRows(
+      { id, table, columns, typed, hasWindow, conditions: bounds.conditions },
+      query,
+      createView,
+    );
     const { ranges } = read;
     const scanned = stored !== undefined && ranges.length === 0 ? undefined : topicView(id, table, columns, typed);
     this.byId.set(id, {
       topic,
       bounds,
-      source: { ...(await findSource(topic)), held: heldIn(read.all) },
+      source: { ...(await source), held: heldIn(read.all) },
       ranges,
       keyType,
       valueType,
@@ -236,8 +243,8 @@ export class Views {
     return counting([stored, scanned].filter((each) => each !== undefined).join('\nunion all\n'));
   }
 
-  async drop(): Promise<void> {
-    for (const name of this.#names) await this.#parts.duck.ask(`drop view if exists ${name}`);
+  drop(): void {
+    for (const name of this.#names) this.#parts.duck.cleanUp(`drop view if exists ${name}`);
   }
 }
 

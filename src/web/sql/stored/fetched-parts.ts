@@ -7,10 +7,8 @@ import type { Store } from '../engine/parts.ts';
 import type { DescribedPart } from './parquet-rows.ts';
 
 const PARTS_AT_ONCE = 8;
-/** Exceeds the footer of a part with the most columns. */
-const FOOTER_BYTES_MAX = 2 ** 24;
 
-/** Files for the parts in the object store, with only the columns that one query reads. */
+/** Files for the parts in the object store or on other nodes, with only the columns that one query reads. */
 export class FetchedParts {
   readonly #store: Store;
   /** With the places of the columns that each file has. */
@@ -40,12 +38,12 @@ export class FetchedParts {
       const ranges = missing.map(({ at, length }) => ({ from: dataAt + at, to: dataAt + at + length }));
       const footerAt = dataAt + part.description.dataBytes;
       if (file.columns === undefined)
-        ranges.push({ from: 0, to: dataAt }, { from: footerAt, to: footerAt + FOOTER_BYTES_MAX });
+        ranges.push({ from: 0, to: dataAt }, { from: footerAt, to: footerAt + part.description.footerBytes });
       const failure = await this.#store.fill({ key, path: file.path, ranges }).catch((error: Error) => error);
       if (failure === 'missing' || failure === 'damaged')
         this.#store.invalidate({ kind: failure === 'missing' ? 'outdated' : failure, path: part.path });
       if (failure instanceof Error) problem ??= failure.message;
-      else if (failure !== null) problem ??= `${key} cannot be read from the object store`;
+      else if (failure !== null) problem ??= `${key} cannot be read`;
       else file.columns = new Set([...(file.columns ?? []), ...missing.map(({ at }) => at)]);
     };
     await Promise.all(this.#files.keys().map((part) => limiter.run(() => fetchPart(part))));

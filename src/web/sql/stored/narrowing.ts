@@ -52,8 +52,8 @@ export async function probeOf(
   });
   const values = [...numbers.keys()].map((name) => parameterOf(parameters, name));
   if (!isStable || values.includes(undefined)) return undefined;
-  const [[sql] = []] = await duck.ask('select json_deserialize_sql($1::json)', [text]);
-  return { sql: sql!, syntax: await parseQuery(duck, sql!), parameters: values as Parameter[] };
+  const sql = await duck.print(text);
+  return { sql, syntax: await parseQuery(duck, sql), parameters: values as Parameter[] };
 }
 
 function parameterOf(parameters: Parameters, name: string): Parameter | undefined {

@@ -1,9 +1,13 @@
 import { join } from 'node:path';
+import { isSystemError } from '../../../base/index.ts';
 import { existingTopics, mayRead } from '../../../client/index.ts';
 import { statusOf, type WebServices } from '../../api/index.ts';
-import type { Gap } from '../../scan/index.ts';
+import { type Gap, offsetCount } from '../../scan/index.ts';
 import { fillFile, findMarks, sharedStore } from '../../store/index.ts';
 import type { StoreQuestions } from '../messages.ts';
+
+/** Fewer offsets of other nodes are scanned, which costs less than to fetch their columns. */
+const FETCHED_OFFSETS_MIN = 2_000;
 
 /** The folder for the links of one engine process. Hard links need the file system of the store. */
 export function linkFolder({ host }: WebServices, name: string): string | null {
@@ -12,7 +16,11 @@ export function linkFolder({ host }: WebServices, name: string): string | null {
 }
 
 /** Answers an engine process for its user. The store has no ACLs, so each query needs Read on its topic. */
-export function storeAnswers(services: WebServices, querySignal: () => AbortSignal): StoreQuestions {
+export function storeAnswers(
+  services: WebServices,
+  folder: string | null,
+  querySignal: () => AbortSignal,
+): StoreQuestions {
   const { host, kafka } = services;
   const store = host.shared.get(sharedStore);
   return {
@@ -31,18 +39,37 @@ export function storeAnswers(services: WebServices, querySignal: () => AbortSign
         throw error;
       }
     },
-    async storedPartitions({ topic, topicId }) {
-      const partitions = await store.partitionsOf(topic, topicId);
-      if (partitions.length === 0) return [];
-      const [description] = await existingTopics(kafka, [topic], true);
-      return description!.topicId === topicId && mayRead(description!) ? partitions : [];
+    async storedPartitions({ topic, topicId, ranges }) {
+      const signal = querySignal();
+      const [own, [description]] = await Promise.all([
+        store.partitionsOf(topic, topicId),
+        existingTopics(kafka, [topic], true),
+      ]);
+      if (description!.topicId !== topicId || !mayRead(description!)) return [];
+      const numbers = new Set(own.map(({ partition }) => partition));
+      const lacking = ranges.filter(({ partition }) => !numbers.has(partition));
+      const asksPeers =
+        offsetCount(lacking) > FETCHED_OFFSETS_MIN &&
+        (await host.ownNode.ask('unsearchableTopics', [topic])).length === 0;
+      if (!asksPeers) return own;
+      const fetching = store.peers.stubsFor({ topic, topicId }, lacking, folder!, signal).catch((error: unknown) => {
+        if (!isSystemError(error)) throw error;
+        host.logger.warn(
+          { err: error, topic },
+          'SQL cannot store the parts of other nodes, and scans their partitions',
+        );
+        return [];
+      });
+      return [...own, ...(await fetching)];
     },
     async fillPart(filling) {
       querySignal().throwIfAborted();
       const bytes = filling.ranges.reduce((sum, { from, to }) => sum + to - from, 0);
       if (bytes > store.budget.temporaryBytes(store.linkFolder!))
-        throw new Error('the disk has no room for the columns that are in the object store');
-      return (await fillFile(store.objects.methods, filling)) ?? null;
+        throw new Error('the disk has no room for the columns that this node lacks');
+      return (
+        (await fillFile((range) => store.peers.read(range) ?? store.objects.methods.readObject(range), filling)) ?? null
+      );
     },
     invalidFile: async (file) => store.invalidate(file),
     storeProblem: async (message) => host.logger.warn({}, message),

@@ -6,7 +6,6 @@ import type { ScanRange } from '../../scan/index.ts';
 import { offsetCount } from '../../scan/index.ts';
 import {
   type Chunk,
-  commonShape,
   DamagedStoreError,
   eachShape,
   type InvalidFile,
@@ -39,7 +38,6 @@ export class UnfetchedError extends UnusableError {}
  */
 export class StoredTopic {
   readonly parts: readonly DescribedPart[];
-  readonly shape: Shape;
   /** The offsets that the query has to scan. */
   readonly rest: readonly ScanRange[];
   readonly offsetCount: number;
@@ -54,10 +52,6 @@ export class StoredTopic {
     mkdirSync(folder, { recursive: true });
     const covered = found.filter((part) => part.description.rowCount === 0 || this.#link(part, folder));
     this.parts = [...this.#links.keys()];
-    this.shape = commonShape(
-      this.parts.map(({ description }) => description.shape),
-      false,
-    );
     this.rest = restOf(ranges, covered);
     this.offsetCount = offsetCount(covered);
   }
@@ -89,12 +83,13 @@ export class StoredTopic {
     return found;
   }
 
-  /** A query for these columns of the stored rows within the ranges. Throws UnusableError. */
-  async source(used: readonly UsedColumn[]): Promise<string> {
-    const rows = parquetRows(this.#links, used);
+  /** A query for these columns of some parts, within the ranges. Throws UnusableError. */
+  async source(parts: readonly DescribedPart[], used: readonly UsedColumn[]): Promise<string> {
+    const links = new Map(parts.map((part) => [part, this.#links.get(part)!]));
+    const rows = parquetRows(links, used);
     if (rows === undefined) throw new UnusableError('the parts have too many different columns');
-    await this.#fetch((part) => selectedChunks(part, used));
-    for (const part of this.parts) this.#check(part, used);
+    await this.#fetch((part) => (links.has(part) ? selectedChunks(part, used) : []));
+    for (const part of parts) this.#check(part, used);
     return rows;
   }
 

@@ -110,8 +110,7 @@ export class StoredValues {
         return { string: (text) => this.#typed.ofText(type, text, checkOf(at)) };
       case 'timestamp': {
         const number = (column: string): string => this.#typed.ofText(type, `${column}::varchar`, checkOf(at));
-        const numbers = type.unit === undefined ? {} : { integer: number, double: number, digits: number };
-        return { string: () => this.#timestamp(type, at), ...numbers };
+        return type.unit === undefined ? {} : { integer: number, double: number, digits: number };
       }
       default:
         return {};
@@ -122,8 +121,13 @@ export class StoredValues {
   #either(type: FieldType, at: Stored, conversions: Conversions, ofList?: (list: string) => string): string {
     const [values, foreign]: [string[], string[]] = [[], []];
     for (const kind of VALUE_KINDS) {
-      const column = this.column(at, kind);
-      if (column === undefined) continue;
+      if (at.shape?.columns[kind] === undefined) continue;
+      // Times seldom need their texts, which would be fetched and checked.
+      if (kind === 'string' && type.kind === 'timestamp') {
+        values.push(this.#timestamp(type, at));
+        continue;
+      }
+      const column = this.column(at, kind)!;
       const convert = conversions[kind];
       if (convert === undefined) foreign.push(`${column} is not null`);
       else values.push(convert(column));

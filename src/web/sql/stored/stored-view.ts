@@ -1,13 +1,15 @@
 import type { ScanRange } from '../../scan/index.ts';
-import type { Shape } from '../../store/index.ts';
+import { commonShape, type Shape } from '../../store/index.ts';
 import { TIMESTAMP_MS_MAX } from '../duck/types.ts';
 import { INSTANT_MACRO } from '../duck/zone.ts';
+import type { Condition } from '../engine/bounds.ts';
 import { isOnlyTestedForNull } from '../engine/query-forms.ts';
 import type { Syntax } from '../engine/syntax.ts';
 import { DECODED_KEY, DECODED_VALUE, type TopicTable } from '../engine/topic-table.ts';
 import type { ViewColumns } from '../engine/topic-view.ts';
 import { literal, namedValues, type TypedValues } from '../engine/typed-values.ts';
 import type { FieldType } from '../types/field-type.ts';
+import type { DescribedPart } from './parquet-rows.ts';
 import type { StoredTopic } from './stored-topic.ts';
 import { type Stored, StoredValues, storedField } from './stored-values.ts';
 
@@ -20,20 +22,23 @@ export interface ViewParts {
   readonly typed: TypedValues;
   /** The view is limited by `_timestamp`, whether or not the query names it. */
   readonly hasWindow: boolean;
+  readonly conditions: readonly Condition[];
 }
 
 /**
- * The rows of a topic's store, with the columns of `topicView`. Those that `syntax` does not name fail if they are
+ * The rows of some parts of a topic, with the columns of `topicView`. Those that `syntax` does not name fail if they are
  * used, which saves planning them and checking their files. `scanned`: single records to leave out.
  */
 export async function storedRows(
   stored: StoredTopic,
+  parts: readonly DescribedPart[],
   { id, table, columns, typed, hasWindow }: ViewParts,
   syntax: Syntax,
   scanned: readonly ScanRange[],
 ): Promise<string> {
   const values = new StoredValues(id, typed);
-  const root: Stored = { shape: stored.shape, path: [], row: ROW };
+  const shapes = parts.map(({ description }) => description.shape);
+  const root: Stored = { shape: commonShape(shapes, false), path: [], row: ROW };
   const isNamed = (name: string): boolean =>
     syntax.hasStar || syntax.words.has(name.toLowerCase()) || (hasWindow && name === '_timestamp');
   const hasSynonyms = (columns.synonyms?.size ?? 0) > 0;
@@ -65,7 +70,7 @@ export async function storedRows(
   const [partition, offset] = ['_partition', '_offset'].map(
     (name) => values.column(storedField(root, name), 'integer')!,
   );
-  const rows = await stored.source(values.used);
+  const rows = await stored.source(parts, values.used);
   const left = [...Map.groupBy(scanned, (each) => each.partition)].map(
     ([number, own]) => `(${partition} <> ${number} or ${offset} not in (${own.map(({ from }) => from).join(', ')}))`,
   );

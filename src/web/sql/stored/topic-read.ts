@@ -10,6 +10,7 @@ import type { Parameters, TopicMarks } from '../messages.ts';
 import { chunkOf, type Suspect, suspectsIn } from './misfits.ts';
 import { joinedRanges, probedRanges, probeOf } from './narrowing.ts';
 import type { DescribedPart } from './parquet-rows.ts';
+import { partsMeeting } from './part-choice.ts';
 import { MISFITS_MAX, StoredTopic, UnfetchedError, UnusableError } from './stored-topic.ts';
 import { storedRows, type ViewParts } from './stored-view.ts';
 
@@ -69,7 +70,7 @@ export class TopicRead {
       this.#unresolved = (await own.whyUnresolved(key)) ?? this.#unresolved;
       return own.fingerprint(key);
     };
-    const partitions = await store.partitionsOf(topic, topicId);
+    const partitions = await store.partitionsOf({ topic, topicId, ranges: this.all });
     try {
       const usable = await usableParts(partitions, this.all, { fingerprintOf, onInvalid: store.invalidate });
       if (usable.length === 0 || (isBrief && usable.length > FEW_PARTS)) return;
@@ -116,11 +117,12 @@ export class TopicRead {
       const misfits = await stored.misfits((shape) => suspectsIn(shape, view.table, view.columns, syntax));
       const scanned = [...misfits, ...(await stored.misfits(() => [IRREGULAR]))];
       this.ranges = joinedRanges([...scanned, ...stored.rest]);
-      if (!this.#needsRecords) return await storedRows(stored, view, syntax, scanned);
       const { duck } = this.#parts;
+      const parts = await partsMeeting(view.conditions, stored.parts, view.columns, duck);
+      if (!this.#needsRecords) return await storedRows(stored, parts, view, syntax, scanned);
       // Each attempt probes again, since wider types can change the conditions and the order.
       const probe = await probeOf(syntax, parameters, duck, hasHiddenRows);
-      if (probe !== undefined) await createView(await storedRows(stored, view, probe.syntax, scanned));
+      if (probe !== undefined) await createView(await storedRows(stored, parts, view, probe.syntax, scanned));
       // If the probe fails, the query itself reports the error or adapts its columns.
       const found = probe && (await probedRanges(probe, stored.offsetCount, duck).catch(() => undefined));
       if (found === undefined) this.giveUp();

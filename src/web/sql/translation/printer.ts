@@ -32,8 +32,8 @@ export class Printer {
   }
 
   async statement(node: SyntaxNode): Promise<string> {
-    const [[text] = []] = await this.#duck.ask('select json_deserialize_sql($1::json)', [serialized(node)]);
-    return text!.replaceAll(new RegExp(`${this.#prefix}(\\d+)`, 'g'), (_, index) => this.#texts[index]!);
+    const text = await this.#duck.print(serialized(node));
+    return text.replaceAll(new RegExp(`${this.#prefix}(\\d+)`, 'g'), (_, index) => this.#texts[index]!);
   }
 
   async expression(node: SyntaxNode): Promise<string> {

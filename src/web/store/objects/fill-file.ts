@@ -11,7 +11,7 @@ export interface FileFilling {
 
 /** For DuckDB, which reads only files. The rest of the file takes no disk space. Throws errors of the file system. */
 export async function fillFile(
-  { readObject }: ObjectMethods,
+  readObject: ObjectMethods['readObject'],
   { key, path, ranges }: FileFilling,
 ): Promise<ReadFailure | undefined> {
   await using file = await open(path, 'r+');
