@@ -88,7 +88,7 @@ export async function openTiering(dependencies: TieringDependencies): Promise<Ti
   return {
     store,
     partObjects: (partition) => parts.of(partition),
-    turnFor: ({ kind, bytes }) => (kind === 'upload' ? uploads?.take(bytes) : reads.turnFor(bytes)),
+    turnFor: ({ kind, bytes }) => (kind === 'upload' ? uploads?.take(bytes) : reads.turnFor(bytes, kind === 'read')),
     count: (traffic) => configured?.metrics.add(traffic),
     failure: () => health?.failure,
     sources,

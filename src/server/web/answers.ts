@@ -47,7 +47,7 @@ function closedTopics(metadata: Pick<MetadataView, 'topic' | 'topics' | 'dynamic
 function fileAnswers(
   nodes: WebSources['nodes'],
   metadata: WebSources['metadata'],
-): Pick<WebAnswers, 'leaderParts' | 'ledParts' | 'partChunk' | 'vectorChunk'> {
+): Pick<WebAnswers, 'leaderParts' | 'ledParts' | 'partChunk' | 'partRange' | 'vectorChunk'> {
   return {
     async ledParts({ topic, topicId, partitions }) {
       const wanted = Map.groupBy(partitions, (each) => metadata.topic(topic)?.partitions[each]?.leaderId ?? -1);
@@ -71,6 +71,7 @@ function fileAnswers(
       ]);
       return log?.answer == null || files === undefined ? null : { nodeId, revision: log.answer, names: files.answer };
     },
+    partRange: async ({ nodeId, ...chunk }) => (await nodes.ask(nodeId, 'partChunk', chunk)) ?? null,
     vectorChunk: async ({ nodeId, ...chunk }) => (await nodes.ask(nodeId, 'vectorChunk', chunk))?.answer ?? null,
     partChunk: async ({ nodeId, ...chunk }) => (await nodes.ask(nodeId, 'partChunk', chunk))?.answer ?? null,
   };

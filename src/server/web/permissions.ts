@@ -51,6 +51,7 @@ const PERMISSIONS: Permissions = {
   leaderParts: () => 'none',
   ledParts: () => 'none',
   partChunk: () => 'none',
+  partRange: () => 'none',
   storeTurn: () => 'none',
   storeTraffic: () => 'none',
   searchNodes: () => 'none',

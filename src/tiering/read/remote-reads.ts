@@ -64,8 +64,10 @@ export class RemoteReads {
   }
 
   /** Resolves when another reader of the store may ask for so many bytes. */
-  turnFor(bytes: number): Promise<void> {
-    return this.#shared.queue.run(async () => {}, bytes, { isWanted: true });
+  async turnFor(bytes: number, isWanted: boolean): Promise<void> {
+    // In pieces, so that consumers get their turns in between.
+    for (let left = bytes; left > 0; left -= CHUNK_BYTES)
+      await this.#shared.queue.run(async () => {}, Math.min(left, CHUNK_BYTES), { isWanted });
   }
 
   families(): MetricFamily[] {

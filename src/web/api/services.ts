@@ -17,7 +17,8 @@ import type { SetupQuestions } from './setups.ts';
 import type { VectorQuestions } from './vectors.ts';
 
 export interface StoreRequest {
-  readonly kind: 'upload' | 'read';
+  /** Nobody waits for a `refill` of the disk. */
+  readonly kind: 'upload' | 'read' | 'refill';
   readonly bytes: number;
 }
 
@@ -118,6 +119,11 @@ export interface NodeQuestions
       readonly led: SearchablePartition;
       readonly names: readonly string[];
     }[];
+  };
+  /** As `partChunk`, but null only if the node does not answer. */
+  readonly partRange: {
+    readonly parameter: VectorQuestions['vectorChunk']['parameter'];
+    readonly answer: { readonly answer: string | null } | null;
   };
   /** Answers when the node's rate limits allow a request for so many bytes of parts to the object store. */
   readonly storeTurn: { readonly parameter: StoreRequest; readonly answer: null };

@@ -3,7 +3,15 @@ import type { ClusterAddress } from '../../client/index.ts';
 import type { TimeFields } from '../../config/index.ts';
 import type { SchemaMethods } from '../../schemas/index.ts';
 import type { Gap, ScanRange, ScanSource } from '../scan/index.ts';
-import type { FileFilling, InvalidFile, Marks, MarksKind, ReadFailure, StoredPartition } from '../store/index.ts';
+import type {
+  FileFilling,
+  InvalidFile,
+  Marks,
+  MarksKind,
+  ReadFailure,
+  StoredPartition,
+  WantedParts,
+} from '../store/index.ts';
 
 /**
  * Output format of rows: objects of a JSON array without its brackets, one object per line, CSV, a Parquet file, one
@@ -158,11 +166,7 @@ export interface StoreQuestions {
   /** Null for `ids` if the topic has none, and for `current` if the engine has to compare the keys itself. */
   readonly marks: (question: MarksQuestion) => Promise<TopicMarks | null>;
   /** Those of the ranges that have parts on this node or another. None if the user may not read the topic. */
-  readonly storedPartitions: (which: {
-    readonly topic: string;
-    readonly topicId: string;
-    readonly ranges: readonly ScanRange[];
-  }) => Promise<readonly StoredPartition[]>;
+  readonly storedPartitions: (wanted: WantedParts) => Promise<readonly StoredPartition[]>;
   /** Rejects if the disk has no room. */
   readonly fillPart: (filling: FileFilling) => Promise<ReadFailure | null>;
   readonly invalidFile: (file: InvalidFile) => Promise<void>;

@@ -47,6 +47,7 @@ export {
   type UsablePart,
   usableParts,
 } from './parts/usable-parts.ts';
+export type { WantedParts } from './peer-parts.ts';
 export { BROKEN_JSON, headersJson, OPAQUE, whyUndecoded } from './rows/record-texts.ts';
 export { type Follower, type IndexStatus, type Store, type StoreThread, sharedStore } from './store.ts';
 export type { TermPattern } from './terms/automaton.ts';

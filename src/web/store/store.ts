@@ -81,7 +81,7 @@ export class Store {
   constructor(host: WebHost, partRows = ROWS_MAX) {
     this.#host = host;
     this.objects = new ObjectAccess(host);
-    this.peers = new PeerParts(host.ownNode);
+    this.peers = new PeerParts(host.ownNode, this.budget);
     const { facts } = host;
     const marks: MarksSetup = {
       facts,

@@ -106,6 +106,7 @@ test('SQL fetches no columns of the parts whose bounds its conditions rule out',
   assert.equal(await count('day = 1 and n < 10'), '10 store');
   assert.equal(await count(`"At" between '2026-01-02' and '2026-01-04T02:00:00+02:00'`), '1 store');
   assert.equal(await count("local > '2026-01-04 00:30' and date '2026-01-07' - interval 1 hour > local"), '199 store');
+  assert.equal(await count('true'), '6000 both');
 });
 
 test('a node without its index uses the objects, and uploads none again', async () => {

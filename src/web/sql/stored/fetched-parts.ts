@@ -26,27 +26,35 @@ export class FetchedParts {
     return path;
   }
 
-  /** Returns the reason if some columns cannot be fetched. */
-  async fetch(columnsOf: (part: DescribedPart) => readonly Section[]): Promise<string | undefined> {
+  /** Returns the parts whose columns cannot be fetched. */
+  async fetch(columnsOf: (part: DescribedPart) => readonly Section[]): Promise<DescribedPart[]> {
     const limiter = new Limiter(PARTS_AT_ONCE);
+    const failed: DescribedPart[] = [];
+    /** A failure that the other parts would have too. */
     let problem: string | undefined;
     const fetchPart = async (part: DescribedPart): Promise<void> => {
       const file = this.#files.get(part)!;
       const missing = columnsOf(part).filter(({ at }) => file.columns?.has(at) !== true);
-      if (problem !== undefined || missing.length === 0) return;
-      const { key, dataAt } = part.description.object!;
+      if (missing.length === 0) return;
+      if (problem !== undefined) return void failed.push(part);
+      const { object, dataBytes, footerBytes } = part.description;
+      const { key, dataAt } = object!;
       const ranges = missing.map(({ at, length }) => ({ from: dataAt + at, to: dataAt + at + length }));
-      const footerAt = dataAt + part.description.dataBytes;
       if (file.columns === undefined)
-        ranges.push({ from: 0, to: dataAt }, { from: footerAt, to: footerAt + part.description.footerBytes });
+        ranges.push({ from: 0, to: dataAt }, { from: dataAt + dataBytes, to: dataAt + dataBytes + footerBytes });
       const failure = await this.#store.fill({ key, path: file.path, ranges }).catch((error: Error) => error);
+      if (failure === null) file.columns = new Set([...(file.columns ?? []), ...missing.map(({ at }) => at)]);
+      else failed.push(part);
       if (failure === 'missing' || failure === 'damaged')
         this.#store.invalidate({ kind: failure === 'missing' ? 'outdated' : failure, path: part.path });
-      if (failure instanceof Error) problem ??= failure.message;
-      else if (failure !== null) problem ??= `${key} cannot be read`;
-      else file.columns = new Set([...(file.columns ?? []), ...missing.map(({ at }) => at)]);
+      else if (failure !== null) problem ??= failure === 'down' ? `${key} cannot be read` : failure.message;
     };
     await Promise.all(this.#files.keys().map((part) => limiter.run(() => fetchPart(part))));
-    return problem;
+    if (problem !== undefined) this.#store.report(`SQL cannot fetch some columns, and scans their records: ${problem}`);
+    return failed;
+  }
+
+  delete(part: DescribedPart): void {
+    this.#files.delete(part);
   }
 }

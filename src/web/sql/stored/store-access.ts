@@ -1,5 +1,4 @@
 import { join } from 'node:path';
-import { isSystemError } from '../../../base/index.ts';
 import { existingTopics, mayRead } from '../../../client/index.ts';
 import { statusOf, type WebServices } from '../../api/index.ts';
 import { type Gap, offsetCount } from '../../scan/index.ts';
@@ -39,8 +38,8 @@ export function storeAnswers(
         throw error;
       }
     },
-    async storedPartitions({ topic, topicId, ranges }) {
-      const signal = querySignal();
+    async storedPartitions(wanted) {
+      const [{ topic, topicId, ranges }, signal] = [wanted, querySignal()];
       const [own, [description]] = await Promise.all([
         store.partitionsOf(topic, topicId),
         existingTopics(kafka, [topic], true),
@@ -52,12 +51,9 @@ export function storeAnswers(
         offsetCount(lacking) > FETCHED_OFFSETS_MIN &&
         (await host.ownNode.ask('unsearchableTopics', [topic])).length === 0;
       if (!asksPeers) return own;
-      const fetching = store.peers.stubsFor({ topic, topicId }, lacking, folder!, signal).catch((error: unknown) => {
-        if (!isSystemError(error)) throw error;
-        host.logger.warn(
-          { err: error, topic },
-          'SQL cannot store the parts of other nodes, and scans their partitions',
-        );
+      const fetching = store.peers.stubsFor({ ...wanted, ranges: lacking }, folder!, signal).catch((error: unknown) => {
+        signal.throwIfAborted();
+        host.logger.warn({ err: error, topic }, 'SQL cannot get the parts of other nodes, and scans their partitions');
         return [];
       });
       return [...own, ...(await fetching)];

@@ -4,16 +4,7 @@ import { LRUCache } from 'lru-cache';
 import { isMissingPath } from '../../../base/index.ts';
 import type { ScanRange } from '../../scan/index.ts';
 import { offsetCount } from '../../scan/index.ts';
-import {
-  type Chunk,
-  DamagedStoreError,
-  eachShape,
-  type InvalidFile,
-  PartFile,
-  restOf,
-  type Shape,
-  shapeAt,
-} from '../../store/index.ts';
+import { type Chunk, DamagedStoreError, eachShape, PartFile, restOf, type Shape, shapeAt } from '../../store/index.ts';
 import type { Store } from '../engine/parts.ts';
 import { FetchedParts } from './fetched-parts.ts';
 import { chunkOf, misfitOffsets, type Suspect } from './misfits.ts';
@@ -26,34 +17,55 @@ export const MISFITS_MAX = 50;
 /** Columns whose values all fit a type. */
 const fitting = new LRUCache<string, true>({ max: 200_000 });
 
-/** The columns cannot be used for this query, which scans instead. */
-export class UnusableError extends Error {}
+/** These parts cannot be used for this query, which scans their offsets instead. */
+export class UnusableError extends Error {
+  readonly parts: readonly DescribedPart[];
 
-/** The reason is worth a warning. */
-export class UnfetchedError extends UnusableError {}
+  constructor(parts: readonly DescribedPart[]) {
+    super('some parts cannot be used');
+    this.parts = parts;
+  }
+}
 
 /**
  * The parts of a topic that one query reads. DuckDB has no access to the store, but only to a folder with hard links to
  * these parts. They also keep a part readable that is merged or deleted while the query runs.
  */
 export class StoredTopic {
-  readonly parts: readonly DescribedPart[];
-  /** The offsets that the query has to scan. */
-  readonly rest: readonly ScanRange[];
-  readonly offsetCount: number;
+  readonly #ranges: readonly ScanRange[];
+  readonly #empty: readonly DescribedPart[];
   readonly #links = new Map<DescribedPart, string>();
-  readonly #onInvalid: (file: InvalidFile) => void;
+  readonly #store: Store;
   readonly #fetched: FetchedParts;
 
   constructor(found: readonly DescribedPart[], ranges: readonly ScanRange[], store: Store) {
     const { folder } = store;
-    this.#onInvalid = store.invalidate;
+    this.#store = store;
+    this.#ranges = ranges;
     this.#fetched = new FetchedParts(store);
     mkdirSync(folder, { recursive: true });
-    const covered = found.filter((part) => part.description.rowCount === 0 || this.#link(part, folder));
-    this.parts = [...this.#links.keys()];
-    this.rest = restOf(ranges, covered);
-    this.offsetCount = offsetCount(covered);
+    this.#empty = found.filter(({ description }) => description.rowCount === 0);
+    for (const part of found) if (part.description.rowCount > 0) this.#link(part, folder);
+  }
+
+  get parts(): readonly DescribedPart[] {
+    return [...this.#links.keys()];
+  }
+
+  /** The offsets that the query has to scan. */
+  get rest(): readonly ScanRange[] {
+    return restOf(this.#ranges, [...this.#empty, ...this.parts]);
+  }
+
+  get offsetCount(): number {
+    return offsetCount(this.#empty) + offsetCount(this.parts);
+  }
+
+  leaveOut(parts: readonly DescribedPart[]): void {
+    for (const part of parts) {
+      this.#links.delete(part);
+      this.#fetched.delete(part);
+    }
   }
 
   /**
@@ -87,33 +99,33 @@ export class StoredTopic {
   async source(parts: readonly DescribedPart[], used: readonly UsedColumn[]): Promise<string> {
     const links = new Map(parts.map((part) => [part, this.#links.get(part)!]));
     const rows = parquetRows(links, used);
-    if (rows === undefined) throw new UnusableError('the parts have too many different columns');
+    // They have too many different columns.
+    if (rows === undefined) throw new UnusableError(this.parts);
     await this.#fetch((part) => (links.has(part) ? selectedChunks(part, used) : []));
     for (const part of parts) this.#check(part, used);
     return rows;
   }
 
   async #fetch(columnsOf: (part: DescribedPart) => readonly Chunk[]): Promise<void> {
-    const problem = await this.#fetched.fetch(columnsOf);
-    if (problem !== undefined) throw new UnfetchedError(problem);
+    const failed = await this.#fetched.fetch(columnsOf);
+    if (failed.length > 0) throw new UnusableError(failed);
   }
 
   /** Without an extension, the name of a link cannot be used as the name of a table. */
-  #link(part: DescribedPart, folder: string): boolean {
+  #link(part: DescribedPart, folder: string): void {
     if (part.description.object !== undefined) {
       this.#links.set(part, this.#fetched.add(part));
-      return true;
+      return;
     }
     const link = join(folder, `${basename(dirname(part.path))}-${basename(part.path)}`.replaceAll('.', '-'));
     try {
       linkSync(part.path, link);
     } catch (error) {
-      if (isMissingPath(error)) return false;
+      if (isMissingPath(error)) return;
       // The query names the topic twice.
       if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
     }
     this.#links.set(part, link);
-    return true;
   }
 
   /** DuckDB verifies no checksums, and a disk can change a file at any time. */
@@ -127,8 +139,11 @@ export class StoredTopic {
       return read(file);
     } catch (error) {
       if (!(error instanceof DamagedStoreError)) throw error;
-      this.#onInvalid({ kind: 'damaged', path: part.path });
-      throw new UnusableError(error.message);
+      const key = part.description.object?.key;
+      // The indexer knows only the parts of this node.
+      if (key !== undefined) this.#store.report(`${key} is damaged, so SQL scans its records`);
+      this.#store.invalidate({ kind: 'damaged', path: part.path });
+      throw new UnusableError([part]);
     }
   }
 }

@@ -11,11 +11,13 @@ import { chunkOf, type Suspect, suspectsIn } from './misfits.ts';
 import { joinedRanges, probedRanges, probeOf } from './narrowing.ts';
 import type { DescribedPart } from './parquet-rows.ts';
 import { partsMeeting } from './part-choice.ts';
-import { MISFITS_MAX, StoredTopic, UnfetchedError, UnusableError } from './stored-topic.ts';
+import { MISFITS_MAX, StoredTopic, UnusableError } from './stored-topic.ts';
 import { storedRows, type ViewParts } from './stored-view.ts';
 
 /** Opening more parts takes longer than a scan usually needs for the first matches. */
 const FEW_PARTS = 200;
+/** Each failure of a part repeats the checks of the others. After so many, all are scanned. */
+const FAILURES_MAX = 10;
 const IRREGULAR: Suspect = { path: ['_is_irregular'], kind: 'boolean' };
 
 export interface ReadQuery {
@@ -42,6 +44,7 @@ export class TopicRead {
   readonly #parts: EngineParts;
   #stored: StoredTopic | undefined;
   #needsRecords = false;
+  #failures = 0;
   #unresolved: string | undefined;
 
   constructor(ranges: readonly ScanRange[], parts: EngineParts, marked: TopicMarks | null) {
@@ -70,10 +73,11 @@ export class TopicRead {
       this.#unresolved = (await own.whyUnresolved(key)) ?? this.#unresolved;
       return own.fingerprint(key);
     };
-    const partitions = await store.partitionsOf({ topic, topicId, ranges: this.all });
+    const partsMax = isBrief ? FEW_PARTS : Number.POSITIVE_INFINITY;
+    const partitions = await store.partitionsOf({ topic, topicId, ranges: this.all, partsMax });
     try {
       const usable = await usableParts(partitions, this.all, { fingerprintOf, onInvalid: store.invalidate });
-      if (usable.length === 0 || (isBrief && usable.length > FEW_PARTS)) return;
+      if (usable.length === 0 || usable.length > partsMax) return;
       const found = usable.map((part) => ({ ...part, description: describePart(part.path) }));
       const needsKeys = syntax.words.has(DECODED_KEY) || (syntax.hasStar && hasEncodedKeys);
       const irregular = found.map(({ description }) => chunkOf(description.shape, IRREGULAR)?.values ?? 0);
@@ -108,10 +112,10 @@ export class TopicRead {
    */
   async storedRows(
     view: ViewParts,
-    { syntax, parameters, hasHiddenRows = false }: ReadQuery,
+    query: ReadQuery,
     createView: (rows: string) => Promise<void>,
   ): Promise<string | undefined> {
-    const stored = this.#stored;
+    const [stored, { syntax, parameters, hasHiddenRows = false }] = [this.#stored, query];
     if (stored === undefined) return undefined;
     try {
       const misfits = await stored.misfits((shape) => suspectsIn(shape, view.table, view.columns, syntax));
@@ -129,7 +133,9 @@ export class TopicRead {
       else this.ranges = joinedRanges([...found, ...this.ranges]);
     } catch (error) {
       if (!(error instanceof UnusableError)) throw error;
-      this.giveUp(error instanceof UnfetchedError ? error.message : undefined);
+      stored.leaveOut(++this.#failures < FAILURES_MAX ? error.parts : stored.parts);
+      this.#use(stored);
+      return this.storedRows(view, query, createView);
     }
     return undefined;
   }
@@ -151,7 +157,7 @@ export class TopicRead {
   #use(stored: StoredTopic): void {
     this.ranges = stored.rest;
     this.indexedRecords = stored.offsetCount;
-    if (stored.parts.length > 0) this.#stored = stored;
+    this.#stored = stored.parts.length > 0 ? stored : undefined;
   }
 }
 

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Limiter } from '../../../base/index.ts';
 import type { ObjectStore, Traffic } from '../../../object-store/index.ts';
-import type { WebHost } from '../../api/index.ts';
+import type { StoreRequest, WebHost } from '../../api/index.ts';
 
 const READS_MAX = 48;
 /** A range that takes longer counts as a failure of the store: a search has 25 s. */
@@ -56,7 +56,7 @@ export class ObjectAccess {
       Atomics.notify(state, 0);
     },
     downloadObject: async ({ key, bytes }) => {
-      await this.#turnToRead(bytes);
+      await this.#turnFor({ kind: 'refill', bytes });
       return (await this.#open()).get(key).catch((error: unknown) => {
         if (reasonOf(error) === 'missing') return 'missing' as const;
         throw error;
@@ -106,15 +106,15 @@ export class ObjectAccess {
   }
 
   /** Without a limit, a search saves the question. */
-  async #turnToRead(bytes: number): Promise<void> {
+  async #turnFor(read: StoreRequest): Promise<void> {
     const { config, ownNode } = this.#host;
-    if (Number.isSafeInteger(config.number(READ_LIMIT))) await ownNode.ask('storeTurn', { kind: 'read', bytes });
+    if (Number.isSafeInteger(config.number(READ_LIMIT))) await ownNode.ask('storeTurn', read);
   }
 
   async #read({ key, from, to }: ObjectRange): Promise<Uint8Array | ReadFailure> {
     if (performance.now() - this.#failedMs < PAUSE_MS) return 'down';
     try {
-      await this.#turnToRead(to - from);
+      await this.#turnFor({ kind: 'read', bytes: to - from });
       return await (await this.#open()).get(key, { from, to }, AbortSignal.timeout(READ_MS));
     } catch (error) {
       if (reasonOf(error) === 'missing') return 'missing';

@@ -1,7 +1,7 @@
 import { DamagedStoreError, dataAtIn, type Head, headIn } from './part-file.ts';
 
 /** The assumed size of a description. */
-const DESCRIPTION_BYTES = 32_768;
+export const DESCRIPTION_BYTES = 32_768;
 
 /** The head of a part that is not on this node. `read` gives up to so many of its first bytes. Undefined if it is damaged. */
 export async function remoteHead(read: (length: number) => Promise<Uint8Array>): Promise<Head | undefined> {
