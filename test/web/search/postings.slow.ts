@@ -216,3 +216,48 @@ test('thousands of frequent words do not each keep their postings and scores', (
       assert.ok(process.memoryUsage().arrayBuffers - before < 300e6);
     }
   }));
+
+test('the best hits of long texts are those of a plain loop, although most rows get no score', (t) =>
+  withFolder(async (folder) => {
+    const dice = new Dice(firstSeed());
+    const word = (): string => `w${dice.below(1 + dice.below(1 + dice.below(400)))}`;
+    const words = (count: number): string => [word(), ...dice.list(count, word)].join(' ');
+    const log = new MemoryLog(folder);
+    const recordAt = (n: number) => ({
+      n,
+      text: words(30),
+      some: n % 3 ? words(4) : undefined,
+      list: [words(2), word()],
+    });
+    log.append(Array.from({ length: 4_000 }, (_, n) => recordAt(n)));
+    await log.catchUp(log.open(1_000));
+    const documents = log.records.map((_, offset) => log.document(offset)!);
+    const clause = (depth: number): object => {
+      const field = dice.pick(['text', 'text', 'text', 'some', 'list', '*']);
+      const some = () => dice.list(2, () => clause(depth + 1));
+      const filter = { range: { n: { gt: dice.below(3_000) } } };
+      const kinds = [
+        () => ({ match: { [field]: { query: `w0 ${words(3)}`, boost: dice.pick([1, 1, 0, 0.3, 1e6]) } } }),
+        () => ({ match: { [field]: { query: `w0 w1 ${words(2)}`, minimum_should_match: 2 } } }),
+        () => ({ match_phrase: { [field]: { query: `w0 ${word()}`, slop: dice.below(2) } } }),
+        () => ({ fuzzy: { [field]: { value: `${word()}7`, fuzziness: 1 } } }),
+        () => ({ constant_score: { filter, boost: 0.1 } }),
+        () => ({ dis_max: { queries: some(), tie_breaker: 0.3 } }),
+        () => ({ bool: { must: some().slice(1), should: some(), filter: dice.chance(50) ? filter : [] } }),
+        () => ({ bool: { should: [clause(depth + 1), ...some()], must_not: { match: { text: word() } } } }),
+      ];
+      return dice.pick(depth > 1 ? kinds.slice(0, -3) : kinds)();
+    };
+    const adding = t.mock.method(Tally.prototype, 'addRows');
+    for (let round = 0; round < REQUESTS / 2; round++) {
+      const sort = dice.pick([['_score'], ['_score', { n: 'desc' }]]);
+      const body = { query: clause(0), sort, size: dice.pick([1, 3]), track_total_hits: false };
+      const statistics = await log.statistics(body);
+      const loop = new Tally(compileRequest(body, 0, { statistics }));
+      for (const document of documents) loop.add(document);
+      const best = ({ hits }: Findings) => hits.map(({ offset, score }) => [offset, score]);
+      const { findings } = await log.search(body, { statistics });
+      assert.deepEqual(best(findings), best(loop.findings()), JSON.stringify(body));
+    }
+    assert.ok(adding.mock.calls.filter((call) => call.arguments[2]).length > REQUESTS / 10);
+  }));

@@ -138,8 +138,9 @@ class SearchCollector implements Collector<Findings> {
   /** False if a scan has to find the matches, or finds them faster. */
   #search(table: Table, { from, to }: ScanRange, isExact: boolean): boolean {
     const { clause, needed, mayReadAll } = this.#request;
-    const all = table.rowsIn(from, to);
-    if (isExact && this.#isOutscored(table, from)) return true;
+    const contenders = isExact ? this.#contenders(table, from, to) : undefined;
+    if (contenders?.length === 0) return true;
+    const all = contenders ?? table.rowsIn(from, to);
     if (isExact && this.#count(table, all)) return true;
     const found = this.#reader!.repeatable(() => possibleRows(clause, table, all));
     const lacksValues =
@@ -148,7 +149,7 @@ class SearchCollector implements Collector<Findings> {
       return (found.rows.length < all.length || all.length === 0) && this.#addCandidates(table, found.rows);
     try {
       this.#tally.noteUndecodedRows(table, all);
-      this.#tally.addRows(table, found.rows);
+      this.#tally.addRows(table, found.rows, contenders !== undefined);
       return true;
     } catch (error) {
       if (!(error instanceof GapError)) throw error;
@@ -177,14 +178,14 @@ class SearchCollector implements Collector<Findings> {
     return true;
   }
 
-  /** Whether the matches of a table need neither be counted nor ranked. */
-  #isOutscored(table: Table, from: number): boolean {
+  /** Set if the other rows of a table need neither be counted nor ranked. */
+  #contenders(table: Table, from: number, to: number): Rows | undefined {
     const { hasScores, needed } = this.#request;
-    if (!hasScores || !this.#hasCounted() || needed.some((field) => table.lacks(field))) return false;
-    if (table.source.description.undecoded.value !== undefined) return false;
-    if (this.#reader!.repeatable(() => this.#tally.couldScore(table, from))) return false;
-    this.#isCut = true;
-    return true;
+    if (!hasScores || !this.#hasCounted() || needed.some((field) => table.lacks(field))) return undefined;
+    if (table.source.description.undecoded.value !== undefined) return undefined;
+    const rows = this.#reader!.repeatable(() => this.#tally.contenders(table, table.rowsIn(from, to), from));
+    this.#isCut ||= rows !== undefined;
+    return rows;
   }
 
   /** `best`: the best first sort value of all records that are left. */

@@ -3,10 +3,11 @@ import { NO_OFFSETS, offsetTest } from '../../store/index.ts';
 import { type Document, kept as keptDocument, type Place } from '../document/document.ts';
 import { givenId } from '../document/field.ts';
 import { ceilingOf, NO_MATCH, scoreMatches } from '../query/clause.ts';
+import { contendersOf } from '../query/contenders.ts';
 import { SearchError } from '../request/search-error.ts';
 import type { SearchRequest } from '../request/search-request.ts';
 import { comparePlaces, type Ranked } from '../request/sort.ts';
-import { firstFrom, type Rows } from '../table/rows.ts';
+import { firstFrom, NO_ROWS, type Rows } from '../table/rows.ts';
 import type { Table } from '../table/table.ts';
 import { Best } from './best.ts';
 import { markedRows } from './marked-rows.ts';
@@ -128,11 +129,11 @@ export class Tally {
   }
 
   /** Adds rows that `selectRows` has found. Their hits have only a location, and are read at the end. */
-  addRows(table: Table, found: Rows): void {
+  addRows(table: Table, found: Rows, areContenders = false): void {
     const { aggregations, hasScores, marks, minScore, size } = this.#request;
     const rows = marks === undefined ? found : markedRows(marks, table, found);
     if (rows.length === 0) return;
-    const isRanked = !hasScores || minScore > 0 || this.couldScore(table, table.offsetOf(rows[0]!));
+    const isRanked = !hasScores || minScore > 0 || areContenders || this.#couldScore(table, table.offsetOf(rows[0]!));
     const matches = hasScores && isRanked ? this.#scored(table, rows) : { table, rows, scores: undefined };
     this.#total += matches.rows.length;
     this.#places?.addRows(table, matches.rows);
@@ -140,15 +141,30 @@ export class Tally {
     if (isRanked && size > 0) this.#rankRows(matches);
   }
 
-  /** False if no row of the table from this offset on can be among the best by its score. */
-  couldScore(table: Table, offset: number): boolean {
-    const { clause, sort } = this.#request;
+  /** Those of the rows, which begin at `offset`, that can be among the best by their scores. Undefined if many can. */
+  contenders(table: Table, rows: Rows, offset: number): Rows | undefined {
+    const { clause, wanted } = this.#request;
+    const least = this.#leastScore(table, offset);
+    if (least <= 0) return undefined;
+    // Repeated texts give many equal scores, which the ceiling rules out faster.
+    const mayBeFew = clause.score.columns?.contenders !== undefined && !wanted.hasRepeatedTexts(table);
+    const few = mayBeFew ? contendersOf(clause, table, rows, roundedUpTo(least)) : undefined;
+    return few ?? (this.#couldScore(table, offset) ? undefined : NO_ROWS);
+  }
+
+  #couldScore(table: Table, offset: number): boolean {
+    const least = this.#leastScore(table, offset);
+    return least <= 0 || !(Math.fround(ceilingOf(this.#request.clause, table)) < least);
+  }
+
+  /** The score that a row of the table from this offset on needs to be among the best. */
+  #leastScore(table: Table, offset: number): number {
+    const { sort } = this.#request;
     const { name, isDescending } = sort.keys[0]!;
     const last = name === '_score' && isDescending ? this.#best.last() : undefined;
-    if (last === undefined) return true;
-    const ceiling = Math.fround(ceilingOf(clause, table));
-    if (ceiling !== last.score) return !(ceiling < last.score);
-    return sort.keys.length > 1 || comparePlaces(sort, { ...table.source, offset }, last) < 0;
+    if (last === undefined || !Number.isFinite(last.score)) return 0;
+    const winsTies = sort.keys.length > 1 || comparePlaces(sort, { ...table.source, offset }, last) < 0;
+    return winsTies ? last.score : neighbor(last.score, 1);
   }
 
   #scored(table: Table, rows: Rows): Matches {
@@ -282,6 +298,18 @@ export class Tally {
     this.#rendered.set(found, hit);
     return hit;
   }
+}
+
+/** The next higher or lower score. */
+function neighbor(score: number, step: 1 | -1): number {
+  const scores = Float32Array.of(score);
+  new Int32Array(scores.buffer)[0]! += step;
+  return scores[0]!;
+}
+
+/** Just below the lowest number that is rounded to this score. */
+function roundedUpTo(score: number): number {
+  return ((score + neighbor(score, -1)) / 2) * (1 - 1e-12);
 }
 
 /** Whether, after `countMax` matches, only the records with the best timestamps matter. */

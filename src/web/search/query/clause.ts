@@ -2,7 +2,7 @@ import type { Leaf } from '../../values/index.ts';
 import type { Document } from '../document/document.ts';
 import type { Field } from '../document/field.ts';
 import { NO_MATCH, type UnitScores, unitScores } from '../score/unit-scores.ts';
-import { NO_ROWS, type Rows } from '../table/rows.ts';
+import { areFew, NO_ROWS, type Rows } from '../table/rows.ts';
 import { GapError, type Table } from '../table/table.ts';
 import type { LeafTest } from '../table/vector.ts';
 import { ALL, maybe, NONE, type Prefilter, UNKNOWN } from './prefilter.ts';
@@ -29,6 +29,10 @@ export interface ColumnScore {
   readonly ofUnits?: (table: Table) => UnitScores | undefined;
   /** No row of the table has a higher score. {@link NO_MATCH} only if none matches. */
   readonly ceiling: (table: Table) => number;
+  /** At least the ceiling, and cheaper. */
+  readonly bound?: (table: Table) => number;
+  /** Those of the rows whose score is above 0 and at least `least`, and perhaps others. Undefined if they are many. */
+  readonly contenders?: (table: Table, rows: Rows, least: number) => Rows | undefined;
 }
 
 /** {@link NO_MATCH}, or how well the document matches. `columns` must give the same scores. */
@@ -77,11 +81,13 @@ export function scoreMatches({ score }: Clause, table: Table, rows: Rows): Float
   return score.columns?.ofRows(table, rows) ?? Float64Array.from(rows, (row) => score(table.document(row)));
 }
 
-/** The scores of any rows, with {@link NO_MATCH} for those that do not match. Undefined if none does. */
+/** The scores of any rows, with {@link NO_MATCH} for those that do not match. May be undefined if none does. */
 export function scoreRows(clause: Clause, table: Table, rows: Rows): Float64Array | undefined {
   table.tick(rows.length >> 6);
   if (clause.score.columns?.findsMatches === true)
-    return ceilingOf(clause, table) === NO_MATCH ? undefined : scoreMatches(clause, table, rows);
+    return !areFew(rows, table.rowCount) && ceilingOf(clause, table) === NO_MATCH
+      ? undefined
+      : scoreMatches(clause, table, rows);
   const found = selectRows(clause, table, rows);
   if (found.length === 0) return undefined;
   const own = scoreMatches(clause, table, found);
@@ -97,6 +103,10 @@ export function unitsOf({ score }: Clause, table: Table): UnitScores | undefined
 
 export function ceilingOf({ score }: Clause, table: Table): number {
   return score.columns?.ceiling(table) ?? Number.MAX_VALUE;
+}
+
+export function boundOf(clause: Clause, table: Table): number {
+  return clause.score.columns?.bound?.(table) ?? ceilingOf(clause, table);
 }
 
 /** The rows that match. */
@@ -163,6 +173,8 @@ export function boosted(clause: Clause, boost: number): Clause {
       return plain && unitScores(plain.column, plain.units, multiplied(plain.scores.slice(), boost));
     },
     ceiling: (table) => Math.min(Number.MAX_VALUE, times(ceilingOf(clause, table))),
+    bound: (table) => Math.min(Number.MAX_VALUE, times(boundOf(clause, table))),
+    contenders: (table, rows, least) => clause.score.columns?.contenders?.(table, rows, least / boost),
   });
   const { prefilter, select, field, marks } = clause;
   return { score, prefilter, select, field, marks };

@@ -2,9 +2,10 @@ import { firstNumbers, newTextSet, textsInSet } from '../../store/index.ts';
 import type { Document } from '../document/document.ts';
 import { SearchError } from '../request/search-error.ts';
 import { add, bytesOfUnits, gather, NO_UNITS, orZero, sumOfUnits, type UnitScores } from '../score/unit-scores.ts';
-import { NO_ROWS, type Rows, union, unionOf, without } from '../table/rows.ts';
+import { areFew, NO_ROWS, type Rows, union, unionOf, without } from '../table/rows.ts';
 import type { Table } from '../table/table.ts';
 import {
+  boundOf,
   type Clause,
   type ColumnScore,
   ceilingOf,
@@ -18,6 +19,7 @@ import {
   unitsOf,
   withColumns,
 } from './clause.ts';
+import { boundOfSum, CLAUSES_MAX, contendersOf, contendersOfSum } from './contenders.ts';
 import { ALL, and, not, or, type Prefilter } from './prefilter.ts';
 
 type Select = NonNullable<Clause['select']>;
@@ -56,8 +58,9 @@ function atLeast(clauses: readonly Clause[], min: number): Clause {
   const sumIn = (table: Table): UnitScores | undefined => sumOfClauses(own, Math.max(1, min), table);
   const columns: ColumnScore = {
     ofRows(table, rows) {
-      const sum = sumIn(table);
-      if (sum === undefined) return sumOf(clauses, isAll ? scoreMatches : scoreRows, table, rows);
+      const areLookedUp = clauses.length <= CLAUSES_MAX && areFew(rows, table.rowCount);
+      const sum = areLookedUp ? undefined : sumIn(table);
+      if (sum === undefined) return sumOf(clauses, isAll ? scoreMatches : scoreRows, table, rows, areLookedUp);
       const scores = new Float64Array(rows.length);
       gather(scores, table, rows, sum, add);
       return scores;
@@ -70,6 +73,8 @@ function atLeast(clauses: readonly Clause[], min: number): Clause {
       const ceilings = clauses.map((clause) => ceilingOf(clause, table)).filter((each) => each !== NO_MATCH);
       return ceilings.length < min ? NO_MATCH : ceilings.reduce((sum, each) => sum + each, 0);
     },
+    bound: (table) => boundOfSum(clauses, table),
+    contenders: (table, rows, least) => contendersOfSum(clauses, table, rows, least),
   };
   return {
     score: withColumns(score, columns),
@@ -137,11 +142,17 @@ function sumOfClauses(clauses: readonly Clause[], min: number, table: Table): Un
 }
 
 /** Adds in the order of the clauses, as the score of a document does. */
-function sumOf(clauses: readonly Clause[], scoresOf: typeof scoreRows, table: Table, rows: Rows): Float64Array {
+function sumOf(
+  clauses: readonly Clause[],
+  scoresOf: typeof scoreRows,
+  table: Table,
+  rows: Rows,
+  areLookedUp: boolean,
+): Float64Array {
   const sums = new Float64Array(rows.length);
   for (const clause of clauses) {
     table.tick(rows.length >> 6);
-    const found = unitsOf(clause, table);
+    const found = areLookedUp ? undefined : unitsOf(clause, table);
     const scores = found === undefined ? scoresOf(clause, table, rows) : undefined;
     if (scores !== undefined) addScores(sums, scores);
     else if (found !== undefined && found.units.length > 0) gather(sums, table, rows, found, add);
@@ -314,6 +325,8 @@ export function boolClause(parts: BoolParts): Clause {
     ofRows: (table, rows) => scoreMatches(scored, table, rows),
     ofUnits: (table) => (filter.length + mustNot.length === 0 ? unitsOf(scored, table) : undefined),
     ceiling: (table) => ceilingOf(scored, table),
+    bound: (table) => boundOf(scored, table),
+    contenders: (table, rows, least) => contendersOf(scored, table, rows, least),
   };
   const positive = must.length === 0 && should.length > 0 ? wanted : shouldMin === 0 ? required : scored;
   const needed = must.length + shouldMin === 0 && filter.length > 0 ? filter : [...filter, positive];

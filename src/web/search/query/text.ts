@@ -77,6 +77,7 @@ export function phraseClause(
       return count === 0 ? [] : [['', count]];
     },
     inVector: (vector) => [['', vector.frequenciesOf(prefilter)]],
+    hasOneTerm: true,
     weightOf(_, statistics) {
       const weight = complete.reduce((sum, word) => sum + weightOf(word, statistics, scoring), 0);
       const variants = isPrefix ? (statistics.variants.get(key)?.values() ?? [1]) : [];

@@ -54,6 +54,11 @@ export class Wanted {
     return this.#fields.size === 0;
   }
 
+  /** Whether each field of the scores has a dictionary in this table. */
+  hasRepeatedTexts(table: Table): boolean {
+    return this.#fields.values().every((field) => table.onlyTexts(field)?.hasDictionary === true);
+  }
+
   words(field: Field, words: readonly string[]): void {
     this.#fields.set(field.name, field);
     for (const word of words) this.#words.add(word);

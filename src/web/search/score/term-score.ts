@@ -5,13 +5,23 @@ import type { Document } from '../document/document.ts';
 import { type Field, leavesNamed, namesIn } from '../document/field.ts';
 import { NO_MATCH, type Score, withColumns } from '../query/clause.ts';
 import type { Prefilter } from '../query/prefilter.ts';
-import type { Rows } from '../table/rows.ts';
+import { areFew, firstFrom, type Rows, unionOf } from '../table/rows.ts';
 import type { Table } from '../table/table.ts';
 import type { Vector } from '../table/vector.ts';
 import { normOf, type Scoring } from './bm25.ts';
 import { NamedValues } from './named-values.ts';
 import { type FieldStatistics, scoredWords } from './statistics.ts';
-import { bytesOfUnits, copy, gather, NO_UNITS, raise, sumOfUnits, type UnitScores, unitScores } from './unit-scores.ts';
+import {
+  bytesOfUnits,
+  copy,
+  gather,
+  NO_UNITS,
+  raise,
+  rowsFrom,
+  sumOfUnits,
+  type UnitScores,
+  unitScores,
+} from './unit-scores.ts';
 
 /** Statistics for a field that no counted record has. */
 const UNSEEN: FieldStatistics = { records: 1, length: 1, words: new Map(), variants: new Map() };
@@ -24,6 +34,8 @@ export interface TermScorer {
   readonly inValues: (values: readonly (readonly string[])[]) => readonly (readonly [term: string, count: number])[];
   /** The same for all texts of a column. */
   readonly inVector: (vector: Vector) => readonly (readonly [term: string, frequencies: Frequencies])[];
+  /** Its only term is the empty string. */
+  readonly hasOneTerm?: true;
   /** Set if the only term is this boolean. */
   readonly truth?: boolean;
   readonly weightOf: (term: string, statistics: FieldStatistics) => number;
@@ -71,7 +83,11 @@ export function termScore(field: Field, scoring: Scoring, scorer: TermScorer): S
           .filter(({ units }) => units.length > 0),
       (all) => all.reduce((sum, each) => sum + bytesOfUnits(each), 0),
     );
+  const ceiling = (table: Table): number => scoredIn(table).reduce((best, { max }) => Math.max(best, max), NO_MATCH);
   const ofRows = (table: Table, rows: Rows): Float64Array => {
+    const [name, other] = scorer.hasOneTerm && areFew(rows, table.rowCount) ? table.names(field) : [];
+    const column = name === undefined || other !== undefined ? undefined : new NamedValues(table, name).onlyTexts;
+    if (column !== undefined) return lookedUpScores(column, rows, scorer, statisticsOf(name!));
     const [first, ...others] = scoredIn(table);
     const scores = new Float64Array(rows.length);
     if (first === undefined) return scores.fill(NO_MATCH);
@@ -82,7 +98,16 @@ export function termScore(field: Field, scoring: Scoring, scorer: TermScorer): S
   return withColumns(score, {
     ofRows,
     findsMatches: true,
-    ceiling: (table) => scoredIn(table).reduce((best, { max }) => Math.max(best, max), NO_MATCH),
+    ceiling,
+    bound(table) {
+      const [name, other] = scorer.hasOneTerm ? table.names(field) : [];
+      if (name === undefined || other !== undefined) return ceiling(table);
+      return scorer.weightOf('', statisticsOf(name));
+    },
+    contenders(table, rows, least) {
+      const all = scoredIn(table).map((scored) => rowsFrom(scored, least, table, rows));
+      return all.includes(undefined) ? undefined : unionOf(all as Rows[]);
+    },
     ofUnits(table) {
       const all = scoredIn(table);
       return all.length > 1 ? undefined : (all[0] ?? NO_UNITS);
@@ -99,6 +124,22 @@ function scoredField(values: NamedValues, scorer: TermScorer, statistics: FieldS
   const ofTerm = ([term, found]: (typeof terms)[number]): UnitScores =>
     unitScores(onlyTexts, found.texts, scoresOf(found, scorer.weightOf(term, statistics), lengths, statistics));
   return sumOfUnits(values.table, terms, ofTerm, 1)!;
+}
+
+/** For a scorer that `hasOneTerm`, without a pass over its postings. */
+function lookedUpScores(column: Vector, rows: Rows, scorer: TermScorer, statistics: FieldStatistics): Float64Array {
+  const [, all] = scorer.inVector(column)[0]!;
+  if (all.texts.length === 0) return new Float64Array(rows.length).fill(NO_MATCH);
+  const texts = column.textOfEach(rows);
+  const counts = new Float64Array(texts.length);
+  for (let index = 0; index < texts.length; index++) {
+    const at = firstFrom(all.texts, texts[index]!);
+    if (at < all.texts.length && all.texts[at] === texts[index]) counts[index] = all.counts?.[at] ?? 1;
+  }
+  // A row without a text has no length.
+  const found = { texts: texts.map((text, at) => (counts[at] === 0 ? 0 : text)), counts };
+  const scores = scoresOf(found, scorer.weightOf('', statistics), column.terms!.lengths, statistics);
+  return scores.map((score, at) => (counts[at] === 0 ? NO_MATCH : score));
 }
 
 const knownNorms = new WeakMap<FieldStatistics, Float64Array>();

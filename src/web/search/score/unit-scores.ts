@@ -1,6 +1,6 @@
 // The scores of all matches in a table, whose cost follows the postings and not the rows.
-import { newTextSet, textsInSet } from '../../store/index.ts';
-import type { Rows } from '../table/rows.ts';
+import { newTextSet, textSetOf, textsInSet } from '../../store/index.ts';
+import { areFew, intersection, NO_ROWS, type Rows, scratch } from '../table/rows.ts';
 import type { Table } from '../table/table.ts';
 import type { Vector } from '../table/vector.ts';
 
@@ -33,6 +33,27 @@ export const NO_UNITS = unitScores(undefined, new Int32Array(0), new Float64Arra
 
 export function bytesOfUnits({ units, scores }: UnitScores): number {
   return units.buffer.byteLength + scores.buffer.byteLength;
+}
+
+/** Those of the rows that have at least this score. Undefined if many units do. */
+export function rowsFrom(found: UnitScores, least: number, table: Table, rows: Rows): Rows | undefined {
+  if (found.max < least) return NO_ROWS;
+  const units = unitsFrom(found.units, found.scores, least);
+  if (!areFew(units, table.rowCount)) return undefined;
+  const { column } = found;
+  return column === undefined
+    ? intersection(rows, units)
+    : column.rowsWith(textSetOf(units, column.distinctCount), rows);
+}
+
+function unitsFrom(units: Int32Array, scores: Float64Array, least: number): Int32Array {
+  const found = scratch(units.length);
+  let count = 0;
+  for (let at = 0; at < units.length; at++) {
+    found[count] = units[at]!;
+    count += Number(scores[at]! >= least);
+  }
+  return found.slice(0, count);
 }
 
 /** The sum and the number of the scores of each unit, all 0. A use that throws does not give them back. */

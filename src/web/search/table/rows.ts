@@ -130,3 +130,8 @@ export function firstOfEachCode(positions: Int32Array, codes: Uint8Array | Uint1
   }
   return firsts.slice(0, count);
 }
+
+/** Whether looking up each of the rows costs less than a pass over a table. */
+export function areFew({ length }: { readonly length: number }, rowCount: number): boolean {
+  return 32 * length <= rowCount;
+}

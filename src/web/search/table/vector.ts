@@ -138,6 +138,10 @@ export class Vector {
     return this.#chunk.dictionary?.[0] ?? this.count;
   }
 
+  get hasDictionary(): boolean {
+    return this.#chunk.dictionary !== undefined;
+  }
+
   get hasTerms(): boolean {
     return this.#chunk.terms !== undefined;
   }
