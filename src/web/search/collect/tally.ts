@@ -323,9 +323,16 @@ export function textLength({ source, fields, highlight }: FoundHit): number {
 
 /** The best hits of several results, and of `others`. Throws SearchError. */
 export function bestHits(request: SearchRequest, all: readonly Findings[], others: Findings['hits']): Findings['hits'] {
-  if (all.some(({ isTooLarge }) => isTooLarge === true))
+  const lists = all.map(({ hits }) => hits);
+  const own = bestOfLists(request, lists);
+  // The limit must not depend on how many threads have found the hits.
+  if (all.some(({ isTooLarge }) => isTooLarge) || own.reduce((sum, hit) => sum + textLength(hit), 0) > HITS_LENGTH_MAX)
     throw new SearchError('the hits have more than 64 MB: lower size, or choose fields with _source');
-  const lists = [others, ...all.map(({ hits }) => hits)].filter(({ length }) => length > 0);
+  return bestOfLists(request, [others, own]);
+}
+
+function bestOfLists(request: SearchRequest, all: readonly Findings['hits'][]): Findings['hits'] {
+  const lists = all.filter(({ length }) => length > 0);
   if (lists.length <= 1) return lists[0] ?? [];
   const best = new Best<FoundHit>(request);
   for (const hits of lists) for (const hit of hits) best.add(hit);
