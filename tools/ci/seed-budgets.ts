@@ -1,7 +1,7 @@
 import type { LayerName } from '../sim-layers.ts';
 
 interface SeedBudget {
-  /** In every run of `.ci/run`. */
+  /** In every run of `.ci/run`. They must find the critical defects of test/sim/findings. */
   readonly always: number;
   /** In all, with the layer's own check in the suite `simulator`. */
   readonly changed: number;
@@ -10,8 +10,8 @@ interface SeedBudget {
 }
 
 export const SEED_BUDGETS: Readonly<Record<LayerName, SeedBudget>> = {
-  core: { always: 500, changed: 3000, all: 3000 },
-  log: { always: 15, changed: 150, all: 150 },
+  core: { always: 700, changed: 3000, all: 3000 },
+  log: { always: 25, changed: 150, all: 150 },
   cluster: { always: 25, changed: 200, all: 400 },
   balanced: { always: 0, changed: 10, all: 10 },
   tiered: { always: 5, changed: 50, all: 100 },
