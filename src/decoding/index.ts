@@ -18,4 +18,4 @@ export { ByteWriter, bytesOf, describe, EncodeError, integerOf, isObject, number
 export { Decimal, exactNumber, NUMBER_PATTERN, quotedNumber } from './values/decimal.ts';
 export { JsonText, parseJson, parseJsonAsWritten, toJson } from './values/json.ts';
 export { parseMoment, parseTime } from './values/moments.ts';
-export { projectJson } from './values/projected-json.ts';
+export { arePlain, projectJson } from './values/projected-json.ts';

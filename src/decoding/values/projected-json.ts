@@ -57,6 +57,7 @@ export function projectJson(bytes: Buffer, projection: Projection): unknown {
 /** Each method takes the position of a value, and returns the position after it. */
 class JsonScan {
   readonly #bytes: Buffer;
+  readonly #view: DataView;
   /** The value that was read last. */
   value: unknown;
   isAscii = true;
@@ -65,6 +66,7 @@ class JsonScan {
 
   constructor(bytes: Buffer) {
     this.#bytes = bytes;
+    this.#view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
   }
 
   object(start: number, depth: number, wanted: readonly Wanted[]): number {
@@ -167,6 +169,7 @@ class JsonScan {
   #string(start: number): number {
     const bytes = this.#bytes;
     let at = start + 1;
+    for (const last = bytes.length - 4; at <= last && arePlain(this.#view.getInt32(at, true));) at += 4;
     while (at < bytes.length && IS_ORDINARY[bytes[at]!] === 1) at++;
     return bytes[at] === QUOTE ? at + 1 : this.#restOfString(at);
   }
@@ -188,6 +191,12 @@ class JsonScan {
     }
     return INVALID;
   }
+}
+
+/** Whether four bytes are ASCII, and none is a control, a quote or a backslash. Each of these makes its subtraction borrow. */
+export function arePlain(four: number): boolean {
+  const borrows = (four - 0x20202020) | ((four ^ 0x22222222) - 0x01010101) | ((four ^ 0x5c5c5c5c) - 0x01010101);
+  return ((four | borrows) & 0x80808080) === 0;
 }
 
 /** The field with this name, or else one whose name it continues with a dot: see `Projection.part`. */

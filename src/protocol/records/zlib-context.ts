@@ -33,8 +33,9 @@ const ZSTD = {
  * ids are chance, and cost more than their digits.
  */
 const LOG_PARAMETERS = {
-  [zlib.constants.ZSTD_c_compressionLevel]: 8,
-  [zlib.constants.ZSTD_c_searchLog]: 2,
+  [zlib.constants.ZSTD_c_compressionLevel]: 6,
+  [zlib.constants.ZSTD_c_searchLog]: 4,
+  [zlib.constants.ZSTD_c_hashLog]: 17,
   [zlib.constants.ZSTD_c_minMatch]: 7,
   [zlib.constants.ZSTD_c_windowLog]: 22,
 };

@@ -32,7 +32,7 @@ export class TextTable {
     const mask = slots.length - 2;
     let slot = (hash << 1) & mask;
     for (; slots[slot + 1] !== 0; slot = (slot + 2) & mask)
-      if (slots[slot] === hash && this.#isAt(slots[slot + 1]! - 1, source, from, to)) return slots[slot + 1]! - 1;
+      if (slots[slot] === hash && this.isAt(slots[slot + 1]! - 1, source, from, to)) return slots[slot + 1]! - 1;
     if (!mayAdd) return -1;
     const { texts } = this;
     texts.add(source, from, to);
@@ -47,7 +47,7 @@ export class TextTable {
     return this.numberOf(viewOf(bytes), 0, bytes.length);
   }
 
-  #isAt(number: number, source: DataView, from: number, to: number): boolean {
+  isAt(number: number, source: DataView, from: number, to: number): boolean {
     const { texts } = this;
     const at = texts.startOf(number);
     return texts.endOf(number) - at === to - from && areEqual(texts.view, at, source, from, to - from);

@@ -43,7 +43,9 @@ export class Cells {
     this.#dictionary ??= new TextTable();
     const { texts } = this.#dictionary;
     const known = texts.length;
-    const code = this.#dictionary.numberOf(source, from, to);
+    // Many fields of a log never change, and a comparison costs half of a look-up.
+    const isSame = known === 1 && this.#dictionary.isAt(0, source, from, to);
+    const code = isSame ? 0 : this.#dictionary.numberOf(source, from, to);
     if (isTooMany(code, at)) {
       this.#texts = withoutCodes({ values: texts, codes: this.#codes.subarray(0, at) }) as Texts;
       this.#texts.add(source, from, to);

@@ -1,7 +1,7 @@
 // Adds JSON to columns straight from its bytes. It takes only valid JSON whose fields the columns know already, and leaves
 // all else to the decoder. So that it can give up anywhere, it notes the values first, and adds them at the end.
 import { isUtf8 } from 'node:buffer';
-import { DELETE_MARKS, exactNumber } from '../../../decoding/index.ts';
+import { arePlain, DELETE_MARKS, exactNumber } from '../../../decoding/index.ts';
 import { LIMITS, VECTOR_LENGTH_MIN } from '../columns/shape.ts';
 import { areEqual, viewOf } from '../columns/texts.ts';
 import type { Field } from './field.ts';
@@ -253,12 +253,6 @@ export class JsonRows {
     this.#note(name, at > point ? DOUBLE : INTEGER, start > from ? -value : value);
     return at;
   }
-}
-
-/** Whether four bytes are ASCII, and none is a control, a quote or a backslash. Each of these makes its subtraction borrow. */
-function arePlain(four: number): boolean {
-  const borrows = (four - 0x20202020) | ((four ^ 0x22222222) - 0x01010101) | ((four ^ 0x5c5c5c5c) - 0x01010101);
-  return ((four | borrows) & 0x80808080) === 0;
 }
 
 function isDigit(byte: number): boolean {
