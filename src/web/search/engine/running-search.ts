@@ -49,6 +49,8 @@ const TOPICS_AT_ONCE = 4;
 const KEPT_MB_MAX = 128;
 /** Records of a topic in which words are counted for scores. More would make each search slower, and hardly change the order. */
 const SAMPLE_RECORDS = 50_000;
+/** A count costs so little for each offset that with fewer, further threads or nodes only add their overhead. */
+const SHARED_COUNT_MIN = 8_000_000;
 /** The aggregations of finished topics are merged once they take this much more than twice the merged ones. */
 const UNMERGED_BYTES = 2 ** 20;
 
@@ -309,7 +311,8 @@ export class RunningSearch {
     if (signal.aborted) return;
     const starts: Starts = { timestampMs: 0, offsets: new Map() };
     const { aggregationBytesMax = Number.POSITIVE_INFINITY } = this.#task;
-    const visitsAll = !request.aggregations.isEmpty || request.countMax === Number.POSITIVE_INFINITY;
+    const isLargeCount = request.countMax === Number.POSITIVE_INFINITY && progress.totalRecords >= SHARED_COUNT_MIN;
+    const isShared = !request.aggregations.isEmpty || isLargeCount;
     const read: TopicRead<Findings> = {
       ...target,
       ranges,
@@ -318,7 +321,7 @@ export class RunningSearch {
       order: request.sort.time ?? 'newest',
       starts: starts.offsets,
       // Each thread can have the same buckets, which must not exceed a limit that one thread would keep.
-      mayShare: visitsAll ? (results) => 2 * aggregationBytesOf(results) <= aggregationBytesMax : undefined,
+      mayShare: isShared ? (results) => 2 * aggregationBytesOf(results) <= aggregationBytesMax : undefined,
       // The next page would begin behind the missing hits. When the time is up, no scan can find them.
       isUsable: ({ lacksHits }) => lacksHits !== true || (signal.aborted && (this.#ranges ?? this.pit) === undefined),
     };

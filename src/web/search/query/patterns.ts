@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { Analyzer } from '../../values/index.ts';
 import {
   DATE_MARK,
@@ -94,7 +95,9 @@ export function prefixClause(
     : patternPrefilter(field.name, termsOf(wildcardLanguage([...start, ANY], false)));
   const isWellFormed = start.isWellFormed();
   const isWord = (word: string): boolean => isWellFormed && word.startsWith(start);
-  const wholes = startPrefilter(field, prefix, analyzer);
+  const starts = startPrefilter(field, prefix, analyzer);
+  // A text that begins with one word has that word.
+  const wholes = !field.isKeyword && isDeepStrictEqual(starts, words) ? NONE : starts;
   return patternClause(field, { isWhole, isWord, withValues, words, wholes }, analyzer);
 }
 

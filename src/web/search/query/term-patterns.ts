@@ -46,11 +46,12 @@ export function languageWith(
  * letters and digits in lower case, and goes on only if the text goes on with another character. Undefined if a text can
  * begin with such a character.
  */
-export function firstTermsOf({ expressions, root, key }: Language): TermPattern<Expression | 'any'> | undefined {
+export function firstTermsOf(language: Language): TermPattern<Expression | 'any'> | undefined {
+  const { expressions, root, key } = language;
   if (root.matchesEmpty || mayBeginWithOther(root)) return undefined;
   return {
     key: `first ${key}`,
-    prefix: '',
+    prefix: /^[a-z0-9]*/.exec(outlineOf(language))![0],
     start: root,
     after(state, code) {
       if (state === 'any') return state;

@@ -12,7 +12,7 @@ import {
   type TextSet,
   textSetOf,
 } from '../../store/index.ts';
-import { VALUE_MARK } from '../../values/index.ts';
+import { DATE_MARK, VALUE_MARK } from '../../values/index.ts';
 import type { Prefilter, WordsPrefilter } from '../query/prefilter.ts';
 
 /** The terms of a prefix or pattern are kept for its scores if they are at most this many. */
@@ -109,7 +109,7 @@ export class TermMatcher {
 
   #withWords(prefilter: WordsPrefilter): TextSet {
     const { words, isPrefix, length } = prefilter;
-    if (words[0]!.startsWith(VALUE_MARK)) return NO_TEXTS;
+    if (words[0]!.startsWith(VALUE_MARK) || (words[0] === DATE_MARK && !this.terms.hasDates)) return NO_TEXTS;
     if (words.length === 1 && isPrefix) return this.#walk(prefilter).set;
     if (isSingleTerm(prefilter)) return this.terms.postingsOf(words[0]!)?.textSet() ?? NO_TEXTS;
     const { texts } = length === undefined ? this.frequenciesOf(prefilter) : this.terms.frequenciesOf(prefilter);

@@ -329,7 +329,11 @@ export class Vector {
   }
 
   #countWith(texts: TextSet, rows: Rows): number {
-    if (texts === NO_TEXTS || rows.length < this.#owner.rowCount) return this.rowsWith(texts, rows).length;
+    if (texts === NO_TEXTS) return 0;
+    if (rows.length < this.#owner.rowCount)
+      return this.hasDictionary && this.#isOneForEachRow
+        ? countWith(texts, this.codes!, rows)
+        : this.rowsWith(texts, rows).length;
     if (this.#chunk.dictionary === undefined) return sizeOfSet(texts);
     if (this.#codeCounts === undefined) {
       this.#codeCounts = countCodes(firstNumbers(this.count), this.codes!, this.distinctCount);
@@ -423,8 +427,8 @@ export class Vector {
       const text = textsInSet(texts, size)[0]!;
       return intersection(rows, sorted.subarray(ends[text - 1] ?? 0, ends[text]));
     }
-    // A pass has to find the values of each row first, unless that has one.
-    const countMax = this.#isOneForEachRow ? rows.length / 2 : 2 * rows.length;
+    // A pass has to find the values of each row first, unless that has one. Only a run is intersected without a pass.
+    const countMax = this.#isOneForEachRow ? rows.length / (isRun(rows) ? 3 : 8) : 2 * rows.length;
     if (size > countMax) return undefined;
     const marked = newTextSet(this.#owner.rowCount);
     return markInverted(texts, sorted, ends, marked, countMax) ? intersection(rows, textsInSet(marked)) : undefined;
@@ -529,6 +533,15 @@ function runWith(texts: TextSet, codes: Uint8Array | Uint16Array, first: number,
     count += (texts[code >> 5]! >>> code) & 1;
   }
   return found.slice(0, count);
+}
+
+function countWith(texts: TextSet, codes: Uint8Array | Uint16Array, rows: Rows): number {
+  let count = 0;
+  for (let at = 0; at < rows.length; at++) {
+    const code = codes[rows[at]!]!;
+    count += (texts[code >> 5]! >>> code) & 1;
+  }
+  return count;
 }
 
 function ownersWith(texts: TextSet, codes: Placement['codes'], positions: Int32Array, owners: Int32Array): Int32Array {

@@ -43,6 +43,7 @@ export interface TermsOwner {
 /** The inverted index of one column: see format.ts. Its methods throw what its owner throws. */
 export class Terms {
   readonly textCount: number;
+  readonly hasDates: boolean;
   readonly #owner: TermsOwner;
   readonly #index: Buffer;
   readonly #filter: Buffer;
@@ -64,6 +65,7 @@ export class Terms {
     this.#filter = this.#index.subarray(BLOCK_ENTRY_BYTES * terms!.blocks, firstsAt);
     this.#firstTerms = new Texts(this.#index.subarray(firstsAt), terms!.blocks);
     this.#blocksAt = terms!.blocksAt;
+    this.hasDates = terms!.hasDates === true;
     this.textCount = dictionary?.[0] ?? values;
     owner.reserve(this.#index.length + 4 * terms!.blocks);
   }
