@@ -4,6 +4,7 @@ import { type Decoded, Decoder } from '../../../src/decoding/index.ts';
 import type { KafkaRecord } from '../../../src/protocol/index.ts';
 import { eachShape, Texts, VALUE_KINDS } from '../../../src/web/store/index.ts';
 import { RecordRows } from '../../../src/web/store/rows/record-rows.ts';
+import { RepeatedObjects } from '../../../src/web/store/rows/repeated-objects.ts';
 import { firstSeed, seedCount } from '../../support/seeds.ts';
 import { NO_SCHEMAS } from '../search/support/memory-log.ts';
 import { Dice } from '../search/support/random-documents.ts';
@@ -111,3 +112,24 @@ for (let seed = firstSeed(); seed < firstSeed() + seedCount(3); seed++)
     assert.deepEqual(contentOf(direct), contentOf(decoded));
     assert.ok(directCount > 1_200, `only ${directCount} records were read from their bytes`);
   });
+
+test('objects that records repeat give the same columns, and are parsed only once', (t) => {
+  const dice = new Dice(firstSeed());
+  const padding = `"pad":"${'x'.repeat(60)}"`;
+  const leaf = () => dice.pick(dice.chance(90) ? ['7', '0.5', 'true', 'null', '"ä"', '"b"'] : [...LEAVES, '"}"', '{}']);
+  const flat = () => NAMES.slice(0, 5).map((name) => `"${name}":${leaf()}`);
+  const objects = Array.from({ length: 200 }, () => `{${[padding, ...flat().slice(dice.below(5))].join(',')}}`);
+  const [direct, decoded] = [new RecordRows(0), new RecordRows(0)];
+  const { mock } = t.mock.method(RepeatedObjects.prototype, 'add');
+  for (let offset = 0; offset < 6_000; offset++) {
+    // The texts of `own` lose their dictionary.
+    const own = offset % 200 === 0 ? objects[0] : `{"pad":"${'y'.repeat(60)}${offset}"}`;
+    const value = Buffer.from(`{"pod":${dice.pick(objects)},"other":${dice.pick(objects)},"own":${own}}`);
+    const record = { offset, timestamp: 0, key: null, value, headers: [] } as unknown as KafkaRecord;
+    const sides = [decoder.key(record), decoder.value(record)] as [Decoded, Decoded];
+    decoded.addDecoded(record, false, ...sides);
+    if (!direct.addJson(record, false, sides[0])) direct.addDecoded(record, false, ...sides);
+  }
+  assert.deepEqual(contentOf(direct), contentOf(decoded));
+  assert.ok(mock.callCount() > 5_000, `only ${mock.callCount()} objects were known`);
+});

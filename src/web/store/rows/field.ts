@@ -31,8 +31,13 @@ export class Cells {
     this.#addSlot(slot);
   }
 
-  /** Returns by how many bytes the column has grown. */
-  addText(slot: number, source: DataView, from: number, to: number): number {
+  /** The code of the last text; -1 without a dictionary. */
+  get lastCode(): number {
+    return this.#dictionary === undefined ? -1 : this.#codes[this.count - 1]!;
+  }
+
+  /** Returns by how many bytes the column has grown. `given`: -1, or the `lastCode` that this text had before. */
+  addText(slot: number, source: DataView, from: number, to: number, given: number): number {
     const [at, bytes] = [this.count, LENGTH_BYTES + to - from];
     this.#addSlot(slot);
     this.textBytes += bytes;
@@ -44,8 +49,8 @@ export class Cells {
     const { texts } = this.#dictionary;
     const known = texts.length;
     // Many fields of a log never change, and a comparison costs half of a look-up.
-    const isSame = known === 1 && this.#dictionary.isAt(0, source, from, to);
-    const code = isSame ? 0 : this.#dictionary.numberOf(source, from, to);
+    let code = given < 0 && known === 1 && this.#dictionary.isAt(0, source, from, to) ? 0 : given;
+    if (code < 0) code = this.#dictionary.numberOf(source, from, to);
     if (isTooMany(code, at)) {
       this.#texts = withoutCodes({ values: texts, codes: this.#codes.subarray(0, at) }) as Texts;
       this.#texts.add(source, from, to);

@@ -5,6 +5,7 @@ import { arePlain, DELETE_MARKS, exactNumber } from '../../../decoding/index.ts'
 import { LIMITS, VECTOR_LENGTH_MIN } from '../columns/shape.ts';
 import { areEqual, viewOf } from '../columns/texts.ts';
 import type { Field } from './field.ts';
+import { RepeatedObjects, type RepeatedValue } from './repeated-objects.ts';
 import { type RowBuilder, WholeDouble } from './row-builder.ts';
 
 const codeOf = (sign: string): number => sign.charCodeAt(0);
@@ -18,10 +19,14 @@ const [NOTES_MAX, NAMES_MAX, NUMBER_BYTES] = [8_192, 4 * LIMITS.fields, 64];
 /** A double holds each number of this many digits, and each of these powers. */
 const DIGITS_MAX = 15;
 const POWERS = Array.from({ length: DIGITS_MAX + 1 }, (_, digits) => Number(`1e${digits}`));
+/** A shorter object is parsed as fast as it is looked up. */
+const REPEATED_BYTES_MIN = 64;
+/** A field's objects are no longer looked up after so many more misses than hits. */
+const MISSES_MAX = 1_024;
 /** In place of the position behind what was read. */
 const GIVEN_UP = -1;
 
-const [TEXT, INTEGER, DOUBLE, BOOLEAN, OBJECT, LIST, ITEM, DECODED] = [0, 1, 2, 3, 4, 5, 6, 7];
+const [TEXT, INTEGER, DOUBLE, BOOLEAN, OBJECT, LIST, ITEM, DECODED, REPEATED] = [0, 1, 2, 3, 4, 5, 6, 7, 8];
 const KINDS = ['string', 'integer', 'double', 'boolean', 'object'] as const;
 
 /** A name in an object, or the items of a list. Unlike a field, it exists even if all of its values are null. */
@@ -45,6 +50,7 @@ class Name {
   next: Name | undefined;
   /** The number of the last object that had it. */
   seenIn = 0;
+  misses = 0;
 
   constructor(parent: Name | undefined, text: string, isItem = false) {
     this.text = text;
@@ -64,6 +70,9 @@ const [kinds, numbers, ends] = [new Uint8Array(NOTES_MAX), new Float64Array(NOTE
 export class JsonRows {
   readonly #rows: RowBuilder;
   readonly #root: Name;
+  readonly #repeated: RepeatedObjects;
+  /** The objects of the record that may be repeated: their bytes, and their notes. */
+  readonly #newObjects: (readonly [from: number, to: number, first: number, end: number])[] = [];
   readonly #names: Name[] = [];
   readonly #decoded: NonNullable<unknown>[] = [];
   /** The current slot of each level. */
@@ -79,6 +88,7 @@ export class JsonRows {
 
   constructor(rows: RowBuilder, name: string) {
     this.#rows = rows;
+    this.#repeated = new RepeatedObjects(rows);
     this.#root = new Name(undefined, name);
   }
 
@@ -90,10 +100,12 @@ export class JsonRows {
     const last = lastSign(bytes);
     if (root.field === undefined || last < 1 || bytes[0] !== OPEN || bytes[last] !== CLOSE) return false;
     this.#count = this.#bits = 0;
+    if (this.#newObjects.length > 0) this.#newObjects.length = 0;
     if (bytes.buffer !== this.#memory.buffer) this.#memory = new DataView(bytes.buffer);
     this.#start = bytes.byteOffset;
     if (this.#value(root, bytes, 0, last) !== last + 1 || (this.#bits > 0x7f && !isUtf8(bytes))) return false;
     this.#addNoted();
+    for (const each of this.#newObjects) this.#learn(...each);
     return true;
   }
 
@@ -116,9 +128,20 @@ export class JsonRows {
         field!.lists.addNumber(slot, numbers[at]!);
         size += 4 + numbers[at]!;
       } else if (kind === ITEM) slots[level + 1] = field!.itemCount++;
+      else if (kind === REPEATED) this.#repeated.add(numbers[at]!, slot);
       else rows.add(field!, this.#decoded[at]!, slot, depth);
     }
     rows.keptBytes += size;
+  }
+
+  #learn(from: number, to: number, first: number, end: number): void {
+    const values: RepeatedValue[] = [];
+    for (let at = first; at < end; at++) {
+      const cells = this.#names[at]!.field!.cellsOf(KINDS[kinds[at]!]!);
+      if (kinds[at] !== TEXT) values.push({ cells, number: numbers[at]!, from: -1, to: -1 });
+      else values.push({ cells, number: cells.lastCode, from: (numbers[at]! | 0) - from, to: ends[at]! - from });
+    }
+    this.#repeated.learn(this.#names[first]!, this.#memory, this.#start + from, this.#start + to, values);
   }
 
   #note(name: Name, kind: number, number: number): void {
@@ -137,11 +160,29 @@ export class JsonRows {
     if (first === QUOTE) return this.#string(name, bytes, at, last);
     if (first === OPEN || first === OPEN_LIST) {
       if (name.depth >= LIMITS.depth) return GIVEN_UP;
-      return first === OPEN ? this.#object(name, bytes, at, last) : this.#list(name, bytes, at, last);
+      return first === OPEN ? this.#objectOrRepeated(name, bytes, at, last) : this.#list(name, bytes, at, last);
     }
     if (first !== TRUE[0] && first !== FALSE[0]) return this.#number(name, bytes, at, last);
     this.#note(name, BOOLEAN, first === TRUE[0] ? 1 : 0);
     return first === name.deleteMark ? GIVEN_UP : after(first === TRUE[0] ? TRUE : FALSE, bytes, at, last);
+  }
+
+  #objectOrRepeated(name: Name, bytes: Buffer, from: number, last: number): number {
+    if (name.parent === undefined || name.level > 0 || name.misses > MISSES_MAX || this.#rows.hasLeftOut)
+      return this.#object(name, bytes, from, last);
+    const to = bytes.indexOf(CLOSE!, from) + 1;
+    const isLong = to - from >= REPEATED_BYTES_MIN;
+    const known = isLong ? this.#repeated.find(name, this.#memory, this.#start + from, this.#start + to) : -1;
+    name.misses += known < 0 ? 1 : -1;
+    if (known >= 0) {
+      this.#note(name, REPEATED, known);
+      return to;
+    }
+    const first = this.#count;
+    const end = this.#object(name, bytes, from, last);
+    if (isLong && end === to && kinds.subarray(first, this.#count).every((kind) => kind <= OBJECT))
+      this.#newObjects.push([from, to, first, this.#count]);
+    return end;
   }
 
   #object(parent: Name, bytes: Buffer, from: number, last: number): number {

@@ -134,9 +134,9 @@ export class RowBuilder {
     this.addBytes(field.cellsOf(kind), slot, encoded.view, encoded.startOf(0), encoded.endOf(0));
   }
 
-  /** Adds a text that is in UTF-8. */
-  addBytes(cells: Cells, slot: number, source: DataView, from: number, to: number): void {
-    this.keptBytes += cells.addText(slot, source, from, to);
+  /** Adds a text that is in UTF-8. For `code`, see `Cells.addText`. */
+  addBytes(cells: Cells, slot: number, source: DataView, from: number, to: number, code = -1): void {
+    this.keptBytes += cells.addText(slot, source, from, to, code);
     if (cells.textBytes > this.#widestBytes) this.#widestBytes = cells.textBytes;
   }
 

@@ -138,7 +138,9 @@ export class TestStore implements AsyncDisposable {
 
   /** The same for a search. Sums depend in their last digits on the order in which parts are added. */
   async search(topic: string, body: object): Promise<{ answer: Json; source: Source }> {
-    const texts = await Promise.all([0, 1].map((at) => this.#text(at, `/${topic}/_search?stream=true&timeout=100s`, body)));
+    const texts = await Promise.all(
+      [0, 1].map((at) => this.#text(at, `/${topic}/_search?stream=true&timeout=100s`, body)),
+    );
     const rounded = (_: string, each: unknown) =>
       typeof each === 'number' && !Number.isInteger(each) ? Number(each.toPrecision(10)) : each;
     const [stored, scanned] = texts.map((text) => JSON.parse(text.trim().split('\n').at(-1)!, rounded));
