@@ -1,4 +1,4 @@
-import { assert } from '../../base/index.ts';
+import { assert, freeMemory } from '../../base/index.ts';
 import { compress } from './compression.ts';
 import * as header from './header.ts';
 import { varintBytes, varlongBytes, writeVarint, writeVarlong } from './varint.ts';
@@ -109,6 +109,7 @@ export class RecordBatchBuilder {
       const records = compress(compression, this.encodedRecords, isLargeLog);
       batch = Buffer.allocUnsafeSlow(header.HEADER_BYTES + records.length);
       records.copy(batch, header.HEADER_BYTES);
+      if (isLargeLog) freeMemory(this.#buffer);
     }
     header.write(batch, 0, {
       baseOffset: options.baseOffset ?? 0,

@@ -1,5 +1,5 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import { LongSteps } from '../../../base/index.ts';
+import { freeOwnMemory, LongSteps } from '../../../base/index.ts';
 import { KafkaError } from '../../../client/index.ts';
 import { ErrorCode } from '../../../protocol/index.ts';
 import { requestUtf8 } from '../../api/index.ts';
@@ -90,6 +90,8 @@ async function bulk(request: Request, reply: FastifyReply): Promise<FastifyReply
   const documents = new Documents(request.services);
   const items = await request.keepMemory(collect(request, targets, pipelines, documents));
   await request.keepMemory(documents.send());
+  // Otherwise the bodies cause a full garbage collection every few requests.
+  if (request.body !== undefined) freeOwnMemory(request.body);
   const results = resultsOf(items, documents);
   return sendJson(reply, write(results, performance.now() - startMs, pipelines.warnings));
 }
