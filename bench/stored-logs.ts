@@ -124,6 +124,7 @@ async function lagOf(node: ClusterNode, topic: string): Promise<number> {
 async function fill(cluster: Cluster, topic: string, count: number, isSearchable = true) {
   const [before, startMs, rate] = [cpuOf(cluster), performance.now(), Number(options.rate ?? Infinity)];
   let [sent, requests, lagMax, askedMs, recent, lineBytes] = [0, 0, 0, startMs, '', 0];
+  let sending: Promise<void> | undefined;
   for (const given of load.lines(count)) {
     const lines = [...given];
     const first = JSON.parse(lines[0]!);
@@ -133,7 +134,12 @@ async function fill(cluster: Cluster, topic: string, count: number, isSearchable
     await pause(Math.max(0, startMs + (1_000 * sent) / rate - performance.now()));
     const node = cluster.nodes[requests++ % cluster.nodes.length]!;
     const body = lines.map((line) => `{"index":{}}\n${line}\n`).join('');
-    equal((await ask(`${urlOf(node)}/${topic}/_bulk?filter_path=errors`, body)).errors, false, 'errors of _bulk');
+    await sending;
+    sending = ask(`${urlOf(node)}/${topic}/_bulk?filter_path=errors`, body).then(({ errors }) =>
+      equal(errors, false, 'errors of _bulk'),
+    );
+    // The request has to leave before the next lines are made.
+    await Promise.race([sending, pause(10)]);
     sent += lines.length;
     lineBytes += lines.reduce((sum, { length }) => sum + length, 0) / count;
     if (!isSearchable || performance.now() - askedMs < 1_000) continue;
@@ -141,6 +147,7 @@ async function fill(cluster: Cluster, topic: string, count: number, isSearchable
     // Until the index knows the topic, its lag is unknown.
     lagMax = Math.max(lagMax, (await lagOf(node, topic)) || 0);
   }
+  await sending;
   const reached = (1_000 * count) / (performance.now() - startMs);
   await until(LONG_MS, 'the store and the indexes have all records', async () => {
     await pause(1_000);
@@ -187,7 +194,7 @@ async function search(node: ClusterNode, body: object) {
   read = { parts: 0, log: 0, requests: 0 };
   const startMs = performance.now();
   const answer = await ask(`${urlOf(node)}/t/_search?allow_partial_search_results=false`, body);
-  // Scores depend on the newest offsets, which a restore skips.
+  // A restore skips offsets, so scores come from another sample.
   const hits = answer.hits.hits.map(({ _id, _score }: Record<string, unknown>) => (_score === null ? _id : 'scored'));
   const essence = JSON.stringify([hits, answer.aggregations, Math.min(10_000, answer.hits.total?.value)]);
   return { essence, total: answer.hits.total?.value, ms: performance.now() - startMs, ...read };
