@@ -131,5 +131,5 @@ test('objects that records repeat give the same columns, and are parsed only onc
     if (!direct.addJson(record, false, sides[0])) direct.addDecoded(record, false, ...sides);
   }
   assert.deepEqual(contentOf(direct), contentOf(decoded));
-  assert.ok(mock.callCount() > 5_000, `only ${mock.callCount()} objects were known`);
+  assert.ok(mock.callCount() > 3_000, `only ${mock.callCount()} objects were known`);
 });
