@@ -194,8 +194,7 @@ async function search(node: ClusterNode, body: object) {
   read = { parts: 0, log: 0, requests: 0 };
   const startMs = performance.now();
   const answer = await ask(`${urlOf(node)}/t/_search?allow_partial_search_results=false`, body);
-  // A restore skips offsets, so scores come from another sample.
-  const hits = answer.hits.hits.map(({ _id, _score }: Record<string, unknown>) => (_score === null ? _id : 'scored'));
+  const hits = answer.hits.hits.map(({ _id }: Record<string, unknown>) => _id);
   const essence = JSON.stringify([hits, answer.aggregations, Math.min(10_000, answer.hits.total?.value)]);
   return { essence, total: answer.hits.total?.value, ms: performance.now() - startMs, ...read };
 }

@@ -2,7 +2,7 @@ export { describeGaps, type Gap, gapError, gapOf, gapWarnings } from './gaps.ts'
 export { beforeOpen, heldIn, heldWarnings, isInSpans } from './held.ts';
 export type { MakeMatcher, Match, Matcher } from './matcher.ts';
 export { offsetCount } from './offset-count.ts';
-export { type KnownPartition, readBatches, readCommittedRange } from './read-batches.ts';
+export { beforeGap, type KnownPartition, readBatches, readCommittedRange } from './read-batches.ts';
 export { type RangeOptions, type RangePoint, READABLE_ONLY, resolveRange } from './resolve-range.ts';
 export { scanHints } from './scan-hints.ts';
 export { scanSource, topicSource } from './scan-source.ts';

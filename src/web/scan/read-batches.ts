@@ -11,7 +11,7 @@ import type { SearchablePartition } from '../api/index.ts';
 import { PartitionReader } from './reading/partition-reader.ts';
 import { readAside } from './reading/segment-file.ts';
 import { withClient } from './shared-client.ts';
-import type { Held, ScanSource } from './types.ts';
+import type { Held, ScanRange, ScanSource } from './types.ts';
 
 interface BatchesPartition extends TopicPartition {
   /** Includes batches of open and aborted transactions, up to the high watermark. */
@@ -35,6 +35,21 @@ export function readBatches(
   signal?: AbortSignal,
 ): AsyncGenerator<Buffer, void> {
   return withClient(source, (kafka) => readWith(kafka, source, partition, from, to, signal));
+}
+
+/** Shortens a range that ends within a batch without records, with which a recovery skips a billion offsets. */
+export async function beforeGap(
+  source: ScanSource,
+  topic: string,
+  range: ScanRange,
+  signal: AbortSignal,
+): Promise<ScanRange> {
+  const { partition, from, to } = range;
+  if (from >= to) return range;
+  for await (const batches of readBatches(source, { topic, partition }, to - 1, to, signal))
+    if (batchHeader.recordsCount(batches, 0) === 0)
+      return { ...range, to: Math.max(from, Math.min(to, batchHeader.baseOffset(batches, 0))) };
+  return range;
 }
 
 async function* readWith(

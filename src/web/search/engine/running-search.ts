@@ -17,6 +17,7 @@ import {
   type TopicRead,
 } from '../../read/index.ts';
 import {
+  beforeGap,
   type Gap,
   gapError,
   gapWarnings,
@@ -26,6 +27,7 @@ import {
   resolveRange,
   type ScanProgress,
   type ScanRange,
+  topicSource,
 } from '../../scan/index.ts';
 import { findMarks, type Marks, type StoredPartition } from '../../store/index.ts';
 import type { QueryWarnings } from '../advice/query-warnings.ts';
@@ -355,13 +357,16 @@ export class RunningSearch {
     const all = await readableRanges(this.#services.kafka, topic, partitions, this.#partitionCounts.get(topic)!);
     let [left, sample] = [rangesAt(this.pit, topic, all), mergeStatistics([])];
     // Compaction, aborted transactions and a restore leave offsets without records.
-    for (let count = SAMPLE_RECORDS; offsetCount(left) > 0 && !signal.aborted; count *= 4) {
+    for (let count = SAMPLE_RECORDS; offsetCount(left) > 0 && !signal.aborted;) {
       const ranges = newestOffsets(left, count);
       const read = { ...target, ranges, program: workerFile('web/search/score/statistics') };
       sample = mergeStatistics([sample, ...(await readWhole<Statistics>(this.#services, this.#pool, read, signal))]);
       if (countedRecords(sample) >= SAMPLE_RECORDS / 4) break;
       const ends = new Map(ranges.map(({ partition, from }) => [partition, from]));
-      left = left.map((range) => ({ ...range, to: ends.get(range.partition) ?? range.to }));
+      const rest = left.map((range) => ({ ...range, to: ends.get(range.partition) ?? range.to }));
+      const source = await topicSource(this.#services, target.topicId);
+      left = await Promise.all(rest.map((range) => beforeGap(source, topic, range, signal)));
+      if (offsetCount(rest) - offsetCount(left) < count) count *= 4;
     }
     return sample;
   }
