@@ -1,4 +1,4 @@
-import { KafkaError } from '../../client/index.ts';
+import { isRetriable, KafkaError } from '../../client/index.ts';
 import { ErrorCode } from '../../protocol/index.ts';
 
 const STATUSES: ReadonlyMap<number, number> = new Map([
@@ -12,7 +12,6 @@ const STATUSES: ReadonlyMap<number, number> = new Map([
   [ErrorCode.GROUP_SUBSCRIBED_TO_TOPIC, 409],
   [ErrorCode.MESSAGE_TOO_LARGE, 413],
   [ErrorCode.RECORD_LIST_TOO_LARGE, 413],
-  [ErrorCode.NOT_ENOUGH_REPLICAS, 503],
   [ErrorCode.REQUEST_TIMED_OUT, 504],
   [ErrorCode.TOPIC_AUTHORIZATION_FAILED, 403],
   [ErrorCode.GROUP_AUTHORIZATION_FAILED, 403],
@@ -28,12 +27,5 @@ export function statusOf(error: unknown): number {
 }
 
 function isPassing(error: KafkaError): boolean {
-  return error.is(
-    ErrorCode.LEADER_NOT_AVAILABLE,
-    ErrorCode.NOT_LEADER_OR_FOLLOWER,
-    ErrorCode.COORDINATOR_NOT_AVAILABLE,
-    ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
-    ErrorCode.NOT_COORDINATOR,
-    ErrorCode.NOT_CONTROLLER,
-  );
+  return isRetriable(error.code) && !error.is(ErrorCode.CORRUPT_MESSAGE, ErrorCode.ELECTION_NOT_NEEDED);
 }
