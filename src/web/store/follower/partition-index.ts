@@ -228,12 +228,12 @@ export class PartitionIndex {
     if (isDamaged) this.#tools.onDamage(invalid.object?.key ?? path);
   }
 
-  /** Replaces the oldest part by a stub or its outline. Returns the bytes that it had, 0 if there is none, and whether queries can still read it. */
+  /** Replaces the oldest part by a stub or its outline. Returns the bytes that it had, 0 if there is none, and whether the object store has or will get it. */
   evictOldest(): { readonly bytes: number; readonly isStored: boolean } {
     const oldest = this.#parts.all.find(({ isOutline }) => !isOutline);
     if (oldest === undefined) return { bytes: 0, isStored: false };
     this.#parts.evict(oldest, this.#stored.copyOf(oldest)?.key);
-    return { bytes: oldest.fileBytes, isStored: oldest.next <= (this.#partition.objects?.to ?? 0) };
+    return { bytes: oldest.fileBytes, isStored: this.#partition.objects !== undefined };
   }
 
   dropAll(): void {
