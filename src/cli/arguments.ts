@@ -41,13 +41,18 @@ export function nameValue(
   return [...before, [text.slice(0, at), text.slice(at + 1)]];
 }
 
-/** As `nameValue`, for the settings of a topic. Those in milliseconds also take a duration such as 90d. */
+/** As `nameValue`, with `settingValue`. */
 export function topicSetting(
   text: string,
   before: readonly (readonly [string, string])[] = [],
 ): (readonly [string, string])[] {
   const [name, value] = nameValue(text)[0]!;
-  return [...before, [name, name.endsWith('.ms') && DURATION.test(value) ? String(duration(value)) : value]];
+  return [...before, [name, settingValue(name, value)]];
+}
+
+/** Settings in milliseconds also take a duration such as 90d. */
+export function settingValue(name: string, value: string): string {
+  return name.endsWith('.ms') && DURATION.test(value) ? String(duration(value)) : value;
 }
 
 /** Parses a list of partitions such as `0,2,5-7`. */

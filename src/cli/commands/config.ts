@@ -2,6 +2,7 @@ import { readFile } from 'node:fs/promises';
 import type { Command } from 'commander';
 import { changeSettings, describeSettings, type Resource, ResourceType, settingSources } from '../../client/index.ts';
 import { decodeText, isSecretSetting, readProperties } from '../../config/index.ts';
+import { settingValue } from '../arguments.ts';
 import type { GlobalOptions } from '../connection/session.ts';
 import { withKafka } from '../connection/with-kafka.ts';
 import { CommandError, UsageError } from '../failure.ts';
@@ -101,7 +102,7 @@ type SetOptions = GlobalOptions & ChangeOptions;
 async function setSettings(text: string, changes: readonly string[], options: SetOptions): Promise<void> {
   const resource = parseResource(text);
   const pairs = (await Promise.all(changes.map(parseChange))).flat();
-  const set = pairs.filter(([, value]) => value !== '');
+  const set = pairs.flatMap(([name, value]) => (value === '' ? [] : [[name, settingValue(name, value)] as const]));
   const remove = pairs.filter(([, value]) => value === '').map(([name]) => name);
   await withKafka(options, async (client) => {
     await announceSettings(client, resource, set, remove, options);

@@ -139,7 +139,7 @@ test('config can read settings from a file', async () => {
     const { writeFile } = await import('node:fs/promises');
     await writeFile(
       `${folder}/a.properties`,
-      '# comment\r\nretention.ms = 1000\r\n\r\ncleanup.policy=compact,delete\r\n',
+      '# comment\r\nretention.ms = 1s\r\n\r\ncleanup.policy=compact,delete\r\n',
     );
     await chronik('topic create filed');
     assert.equal((await chronik(`config set topic:filed @${folder}/a.properties`)).code, 0);
