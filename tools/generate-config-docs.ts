@@ -76,6 +76,11 @@ Node ids are the positions in \`cluster.peers\`, from 1, unless the peers have i
 
 \`--bootstrap\` without peers creates a cluster of one node that others join later. Then replace the flag by the peer list, or the node creates a second cluster if it loses its disk.
 
+## Variables for the object store
+
+\`OBJECT_STORE_BACKEND=s3\`, \`gcs\`, \`azure\` or \`local\` also configures a store, together with variables such as \`S3_BUCKET\`, \`S3_PREFIX\`, \`GCS_BUCKET\`,
+\`AZURE_ACCOUNT_NAME\`, \`AZURE_CONTAINER\` and \`LOCAL_STORAGE_PATH\`.
+
 ## Kafka's server.properties
 
 \`chronik-server --config server.properties\` starts with the configuration file of Apache Kafka. A file is read as properties if
