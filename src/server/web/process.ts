@@ -32,11 +32,11 @@ const END_MS_MAX = 3_000;
 
 /**
  * Makes glibc reuse the arrays of columns. With the node's settings it returns each to the kernel, which must clear it
- * for the next use. Less memory allows fewer holes: 32 MiB with a heap of 512 MB, and 4 MiB with half of it.
- * Below that, all threads share one arena without huge pages. Queries and the table writer inherit the settings.
+ * for the next use. Less memory allows fewer holes: 32 MiB with a heap of 512 MB, and 4 MiB with just over half of it.
+ * Up to that, all threads share one arena without huge pages. Queries and the table writer inherit the settings.
  */
 function allocatorSettings(heapMegabytes: number): NodeJS.ProcessEnv {
-  if (heapMegabytes < 256) {
+  if (heapMegabytes <= 256) {
     const tunables = [process.env['GLIBC_TUNABLES'], 'glibc.malloc.hugetlb=0'];
     return { MALLOC_ARENA_MAX: '1', GLIBC_TUNABLES: tunables.filter(Boolean).join(':') };
   }
@@ -95,6 +95,8 @@ export class WebProcess {
         '--retain-maps-for-n-gc=1000',
         // Otherwise the first searches after a pause have to compile their code again.
         '--no-flush-bytecode',
+        // V8 gives each of about five threads up to 64 MB for young objects, however small the heap is.
+        ...(options.heapMegabytes < 512 ? [`--max-semi-space-size=${Math.floor(options.heapMegabytes / 64)}`] : []),
       ],
     });
     this.#child = child;
