@@ -13,5 +13,5 @@ test('an error that passes has the status 503, so that clients send the request 
     UNKNOWN_TOPIC_OR_PARTITION: 404,
   };
   for (const [name, status] of Object.entries(statuses))
-    assert.equal(statusOf(new KafkaError(ErrorCode[name])), status, name);
+    assert.equal(statusOf(new KafkaError(ErrorCode[name as keyof typeof ErrorCode])), status, name);
 });
