@@ -104,17 +104,14 @@ function latencyRows(name: string): Row[] {
   ];
 }
 
-/** The loads on one node whose CPU time is measured. */
-const ONE_NODE_LOADS = published.filter(({ setup, metrics }) => setup === 'one node' && 'cpu' in metrics);
-
 /** Geometric mean of Chronik's CPU time relative to Kafka's. */
-function meanCpu(results: Results): string {
-  const logarithms = ONE_NODE_LOADS.map(({ name }) =>
+function meanCpu(results: Results, loads: readonly Scenario[]): string {
+  const logarithms = loads.map(({ name }) =>
     Math.log(middle(results, name, 'cpu') / middle(results, name, 'cpu', 'kafka')),
   );
   const mean = Math.exp(logarithms.reduce((sum, each) => sum + each) / logarithms.length);
   if (Number.isNaN(mean)) return 'a broker fell behind';
-  const isUnsettled = ONE_NODE_LOADS.some(
+  const isUnsettled = loads.some(
     ({ name }) => mark(results, name, 'cpu', 'kafka') + mark(results, name, 'cpu', 'chronik'),
   );
   return `${show(100 * mean, 0)} %${isUnsettled ? ' †' : ''}`;
@@ -220,7 +217,7 @@ function pageSection(results: Results): string {
   ].join('\n\n');
 }
 
-/** The rows of `current` that compare with OpenSearch are measured by bench/logs.ts, and stay. */
+/** The rows of `current` that compare with OpenSearch are measured separately, and stay. */
 function readmeSection(results: Results, current: string): string {
   const row = (title: string, name: string, figure: string) => {
     const { digits, unit } = scenarioOf(name).metrics[figure]!;
@@ -230,13 +227,21 @@ function readmeSection(results: Results, current: string): string {
     });
     return [title, ...cells, ''];
   };
+  const cpuRow = (setup: Scenario['setup']): string[] => {
+    const loads = published.filter(
+      (each) => each.setup === setup && each.sides.includes('kafka') && 'cpu' in each.metrics,
+    );
+    return [`CPU time over ${loads.length} loads on ${setup}, geometric mean`, meanCpu(results, loads), '100 %', ''];
+  };
   const { cores, kafka } = results['start']!.machine;
   const ofKafka = table(
     [`[Measured](docs/performance.md) on ${cores} shared cores`, 'Chronik', `Apache Kafka ${kafka}`, 'OpenSearch 3.5'],
     [
       row('Start to first response', 'start', 'start'),
-      row('Memory under load (Kafka with its default 1 GB heap)', 'sustained', 'memory'),
-      [`CPU time over ${ONE_NODE_LOADS.length} loads on one node, geometric mean`, meanCpu(results), '100 %', ''],
+      row('Memory while it only takes writes (Kafka with its default 1 GB heap)', 'sustained', 'memory'),
+      cpuRow('one node'),
+      cpuRow('three nodes'),
+      row('Writes of one producer to three nodes', 'cluster-1', 'throughput'),
       row(`Sustained writes on ${LIMITED_DISK}`, 'limited-disk', 'throughput'),
     ],
   );
