@@ -1,14 +1,4 @@
-/**
- * Measures a searchable topic whose index is in a real S3 server that answers after 20 ms.
- *
- *   node bench/stored-logs.ts [--records 20000000] [--rate RECORDS_A_SECOND] [--memory MEBIBYTES] [--load MODULE] [PART…]
- *
- * replicas: the CPU of one node and of three, with a tenth of the records and at least 300,000.
- * store: a node whose disk holds a fifth of the index takes the records. Then a node is restored from the bucket, and
- *   starts again for each search, so that it has read nothing before.
- * --memory: the node of `store` runs in a cgroup of this size, which needs root. Otherwise it only plans for 1 GiB.
- * --load: a module that exports a `Load` as `load`, in place of the logs of containers.
- */
+/** Measures a searchable topic whose index is in a real S3 server that answers after 20 ms. */
 import { globSync, rmSync, statSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -48,6 +38,14 @@ const RARE_WORD = 'zebrafinch';
 /** The share of the records that stands for the last hour. Of 90 days, it would be far less. */
 const RECENT_SHARE = 0.02;
 
+const USAGE = `Usage: node bench/stored-logs.ts [--records 20000000] [--rate RECORDS_A_SECOND] [--memory MEBIBYTES] [--load MODULE] [PART…]
+
+replicas: the CPU of one node and of three, with a tenth of the records and at least 300,000.
+store: a node whose disk holds a fifth of the index takes the records. Then a node is restored from the bucket, and
+  starts again for each search, so that it has read nothing before.
+--memory: the node of store runs in a cgroup of this size, which needs root. Otherwise it only plans for 1 GiB.
+--load: a module that exports a Load as load, in place of the logs of containers.`;
+
 const { values: options, positionals } = parseArgs({
   allowPositionals: true,
   options: {
@@ -55,8 +53,13 @@ const { values: options, positionals } = parseArgs({
     rate: { type: 'string' },
     memory: { type: 'string' },
     load: { type: 'string' },
+    help: { type: 'boolean' },
   },
 });
+if (options.help) {
+  console.log(USAGE);
+  process.exit();
+}
 const records = Number(options.records);
 const load: Load = options.load === undefined ? CONTAINER_LOGS : (await import(resolve(options.load))).load;
 const isWanted = (part: string): boolean => positionals.length === 0 || positionals.includes(part);
