@@ -88,7 +88,9 @@ export async function checkTopicRestore(
     const { startOffset: deletedAfter } = await history.bounds(model);
     const lacks = model.records.some((each) => isBefore(each) && each.offset >= deletedAfter && !inCopy(each.offset));
     check(!lacks || problem !== '' || source.wasCompacted, 'the report says what is missing', explain);
-    restored.push({ model, topic, startOffset, endOffset, seen, isCut: to !== 'end' });
+    // An empty copy does not tell which records the topic had deleted.
+    const from = startOffset === endOffset ? Math.max(startOffset, deletedTo) : startOffset;
+    restored.push({ model, topic, startOffset: from, endOffset, seen, isCut: to !== 'end' });
   }
   compare(restored, report.transactions);
   for (const { model, endOffset } of restored)
