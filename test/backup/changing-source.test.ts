@@ -272,6 +272,8 @@ test('a tombstone that compaction has removed right before an open transaction i
     await aborted.end(false);
     await eventually(async () => !(await hasRecordAt(2)), 'the removal of the tombstone');
     await done(cluster, `backup table --to ${folder}`);
+    // The commit starts another pass, and a backup that overlaps it needs tombstones that outlast it.
+    await done(cluster, 'config set topic:table delete.retention.ms=1h');
     await producer.end(true);
     await done(cluster, `backup table --to ${folder}`);
     await done(cluster, `restore table --from ${folder} --as restored`);
