@@ -84,6 +84,6 @@ export { TokenBucket } from './token-bucket.ts';
 export { STEP_MS } from './turn-budget.ts';
 export { FlushQueue, TurnQueue } from './turn-queue.ts';
 export { newUuid, type Uuid, ZERO_UUID } from './uuid.ts';
-export { version } from './version.ts';
+export { installedVersion, version } from './version.ts';
 export { abortOf, holdsWithin, nextEvent, sleep, succeedsWithin, withTimeout } from './waiting.ts';
 export { bytesText, counted, listed, nodesText, period, roughly } from './words.ts';

@@ -8,8 +8,16 @@ interface Manifest {
   readonly bin?: Readonly<Record<string, string>>;
 }
 
-/** The version in package.json. */
+let known: string | undefined;
+
+/** The version of the running program. */
 export function version(): string {
+  known ??= installedVersion();
+  return known;
+}
+
+/** The version in package.json, which an upgrade can replace while the program runs. */
+export function installedVersion(): string {
   for (const place of PACKAGE_JSON_PATHS) {
     try {
       const manifest = JSON.parse(readFileSync(new URL(place, import.meta.url), 'utf8')) as Manifest;

@@ -1,5 +1,13 @@
 import { createServer } from 'node:net';
-import { backoffMs, formatAddress, type Listening, type Logger, listenOn, version } from '../../base/index.ts';
+import {
+  backoffMs,
+  formatAddress,
+  installedVersion,
+  type Listening,
+  type Logger,
+  listenOn,
+  version,
+} from '../../base/index.ts';
 import { memoryPlan, type ServerConfig, type ServerOptions } from '../../config/index.ts';
 import type { NodeFacts, PeerAnswer, PeerRead, RemoteUser } from '../../web/api/index.ts';
 import { checkNotServed } from '../node/port-check.ts';
@@ -150,7 +158,7 @@ export class WebEndpoint {
   #obstacle(): string | undefined {
     let found: string;
     try {
-      found = version();
+      found = installedVersion();
     } catch {
       return 'The files of Chronik are missing. If it is being installed, try again after that.';
     }
