@@ -25,7 +25,7 @@ const greedy: MakeWebModule = () => ({
 
 let web: TestWeb;
 before(async () => {
-  web = await startWeb([...modules, greedy], { topics: ['t', 'large', 'wide', 'wide-2', 'wide-3'] });
+  web = await startWeb([...modules, greedy], { topics: ['t', 'large', 'wide', 'wide-2', 'wide-3', 'wide-4'] });
 });
 after(() => web[Symbol.asyncDispose]());
 
@@ -129,9 +129,11 @@ test('pages of large records end early and miss none, and a search refuses too m
   }
   // On a busy machine, the default timeout would end these searches before they reach a limit.
   assert.match(await post('/wide/_search', '{"size":80,"timeout":"10m"}'), /^400 .*more than 64 MB/);
-  for (const topic of ['wide-2', 'wide-3'])
-    for (let count = 0; count < 50; count++) await sendBatch(web.services.kafka, { topic, partition: 0 }, batch);
-  assert.match(await post('/wide*/_search', '{"size":50,"timeout":"10m"}'), /^400 .*more than 128 MB/);
+  for (const topic of ['wide-2', 'wide-3', 'wide-4'])
+    for (let count = 0; count < 52; count++) await sendBatch(web.services.kafka, { topic, partition: 0 }, batch);
+  assert.match(await post('/wide-*/_search', '{"size":156,"timeout":"10m"}'), /^400 .*more than 128 MB/);
+  // Only the best hits of all topics count.
+  assert.match((await post('/wide-*/_search', '{"size":50,"timeout":"10m"}')).slice(0, 50), /^200 /);
 });
 
 test('a client that stops reading is disconnected, and one that waits for its answer is not', async (t) => {
