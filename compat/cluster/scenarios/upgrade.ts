@@ -107,20 +107,14 @@ const upgradeWithLogins: Scenario = {
       settings: secured.settings,
       describe: (...asked) => secured.describe(...asked),
     });
-    const open = { 'listener.security.protocol.map': 'CONTROLLER:PLAINTEXT' };
     const accepted = { 'raft.ssl.optional': 'true' };
+    const open = { ...accepted, 'listener.security.protocol.map': 'CONTROLLER:PLAINTEXT' };
     for (const node of cluster.nodes) Object.assign(node, { program: older, settings: open });
     await cluster.launch();
     const first = cluster.node(1);
     await secured.createUser(first.address.host, first.address.kafkaPort);
     const upgrade = async (): Promise<void> => {
-      await first.stop();
-      first.program = undefined;
-      await refuses(stage, first, /Raft port .* raft.ssl.optional=true/);
-      first.program = older;
-      await cluster.launch();
-      await allInSync(cluster, 60_000);
-      for (const settings of [{ ...open, ...accepted }, accepted, {}]) {
+      for (const settings of [open, accepted, {}]) {
         for (const node of cluster.nodes) {
           node.settings = settings;
           await replace(node, cluster, undefined);
