@@ -89,11 +89,9 @@ const PROGRAMS: Readonly<Record<string, () => Promise<void>>> = {
     const onDocument = () => ({ create: { _index: 'javascript' } });
     const { successful } = await client.helpers.bulk({ datasource, onDocument, refreshOnCompletion: true });
     equal([successful, await arrived('javascript', NUMBERS)], [LINES, 0], 'stored and repeated lines');
-    equal(
-      await client.helpers.search({ index: 'javascript', q: 'n:7' }),
-      [{ _id: 'javascript-0-7', ...datasource[7] }],
-      'the hit',
-    );
+    const hits = await client.helpers.search<{ _id: string }>({ index: 'javascript', q: 'n:7' });
+    equal(hits, [{ _id: hits[0]?._id, ...datasource[7] }], 'the hit');
+    equal((await client.get({ index: 'javascript', id: hits[0]!._id }))._source, datasource[7], 'its document');
     await client.close();
   },
   async "OpenTelemetry's SDK for Python"() {

@@ -14,7 +14,9 @@ if kind == "bulk":
     client.indices.refresh(index="python-2027.01.05")
     hits = client.search(index="python-*", query={"term": {"n": 7}})["hits"]["hits"]
     assert [hit["_source"] for hit in hits] == [documents[7]], hits
-    assert [hit["_source"] for hit in helpers.scan(client, index="python-*")] == documents
+    # The topic has a partition for each node, so the order differs.
+    scanned = [hit["_source"] for hit in helpers.scan(client, index="python-*")]
+    assert sorted(scanned, key=lambda each: each["n"]) == documents, len(scanned)
     _, [refused] = helpers.bulk(client, [{"_op_type": "delete", "_index": "python", "_id": 1}], raise_on_error=False)
     assert "[delete] is not supported" in refused["delete"]["error"]["reason"], refused
 else:
