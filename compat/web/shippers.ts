@@ -224,3 +224,5 @@ try {
   if (values.keep) console.log(`kept ${directory.path}`);
   else directory.remove();
 }
+// A timer of one of the clients would keep the process alive.
+process.exit();
