@@ -101,6 +101,11 @@ export class BrokerNode {
     return this.world.machine(this.id).isUp;
   }
 
+  /** Whether all its event loops have started. */
+  get isServing(): boolean {
+    return this.isUp && this.server !== undefined && this.further.every((loop) => !loop.isUp || loop.isServing);
+  }
+
   /** Whether it was running at any time since then. */
   hasRunSince(sinceUs: TimeUs): boolean {
     return this.isUp || this.downSinceUs > sinceUs;
@@ -200,7 +205,7 @@ export class BrokerNode {
   /** Stops the server in order, then starts it again after `downMs`. */
   restart(downMs: number): void {
     const { server, world, life } = this;
-    if (server === undefined || !this.isUp) return;
+    if (server === undefined || !this.isServing) return;
     const end = (why: string): void => {
       if (this.life !== life || !this.isUp) return;
       this.kill(why);
@@ -209,7 +214,18 @@ export class BrokerNode {
     this.isDoomed = true;
     this.note('stop', 'is asked to stop');
     world.scheduler.after(STOP_MS * 1000, () => end('is killed: it does not stop'));
-    void server.stop().then(() => end('has stopped'));
+    // As in a real node, the further loops stop first: they need the first one to find new leaders.
+    const stopped = Promise.all(this.further.filter((loop) => loop.isUp).map((loop) => loop.stopLoop()));
+    void stopped
+      .then(() => (this.life === life && this.isUp ? server.stop() : undefined))
+      .then(() => end('has stopped'));
+  }
+
+  private async stopLoop(): Promise<void> {
+    const { server, life } = this;
+    this.isDoomed = true;
+    await server?.stop();
+    if (this.life === life) this.kill('has stopped');
   }
 
   private async run(environment: HostEnvironment): Promise<void> {

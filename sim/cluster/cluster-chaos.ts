@@ -341,10 +341,10 @@ export class ClusterChaos {
   /** Restarts the nodes one after the other, each once the previous one serves again. */
   private roll([node, ...rest]: readonly BrokerNode[], downMs: number): void {
     if (node === undefined || this.isHealed) return;
-    const { server } = node;
+    const stopping = node.isServing ? node.server : undefined;
     node.restart(downMs);
     const look = (): void => {
-      if (!node.isBooted || (node.server !== undefined && node.server !== server)) this.roll(rest, downMs);
+      if (!node.isBooted || (node.isServing && node.server !== stopping)) this.roll(rest, downMs);
       else if (!this.isHealed) this.world.scheduler.after(LOOK_US, look);
     };
     this.world.scheduler.after(LOOK_US, look);
