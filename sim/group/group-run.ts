@@ -272,9 +272,15 @@ class GroupRun {
     }
   }
 
-  /** Flushes count, because appends wait for them while the write-ahead log is full. */
+  /**
+   * Flushes count, because appends wait for them while the write-ahead log is full. Appends count, because a new leader
+   * commits nothing until a majority has its whole log.
+   */
   private progress(): number {
-    return this.replicas.reduce((sum, { applied, disk }) => sum + applied + (disk.flushedIndex ?? 0), 0);
+    return this.replicas.reduce((sum, replica) => {
+      const { applied, disk } = replica;
+      return sum + applied + (disk.flushedIndex ?? 0) + (replica.isRunning ? replica.node.lastIndex : 0);
+    }, 0);
   }
 
   /** Changes that an administrator makes after healing: leaves joint configurations and removes broken nodes. */
