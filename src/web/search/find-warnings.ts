@@ -26,5 +26,5 @@ export async function fruitlessWarnings(
 ): Promise<QueryWarnings> {
   if (kind !== 'q') return warningsOf([hintFor(text, kind, true)]);
   const engine = new SearchEngine(services.host.shared.get(sharedReadPool));
-  return warningsOf([await fruitlessHint(engine, services, [topic], text, signal)]);
+  return warningsOf([(await fruitlessHint(engine, services, [topic], text, signal)) ?? hintFor(text, kind)]);
 }

@@ -587,6 +587,13 @@ describe('chronik consume with a query', () => {
     assert.deepEqual(await consume('id > 5000'), []);
   });
 
+  it('warns only about a query that has no match in the topic', async () => {
+    const warnings = async (query: string) =>
+      (await runInProcess(['-b', chronik.bootstrapServers, 'consume', 'mixed-ids', query])).stderr;
+    assert.equal(await warnings('kind:refused'), '');
+    assert.match(await warnings('kind:refuse'), /only within longer ones/);
+  });
+
   it('follows new records, and refuses a query with a mistake', async () => {
     const following = consume('id > 4998', '--follow', '--max', '2');
     await cli.send('mixed-ids', [{ id: 1 }, { id: 6_000 }]);

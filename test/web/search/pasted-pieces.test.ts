@@ -55,4 +55,10 @@ suite('pasted pieces of words', () => {
     }
     assert.equal((await search('standard', 'nowhere')).correction, undefined);
   });
+
+  test('a word whose hits a filter excludes gets no advice', async () => {
+    const filter = [{ chronik_query: { query: 'connected' } }, { range: { timestamp: { lt: 1_000 } } }];
+    const { body } = await web.request('/standard/_search', { method: 'POST', body: { query: { bool: { filter } } } });
+    assert.deepEqual([body.hits.hits, body.warnings, body.correction], [[], undefined, undefined]);
+  });
 });

@@ -12,6 +12,12 @@ export interface Caveats extends Partial<QueryWarnings> {
   readonly hints?: readonly string[];
 }
 
+interface Start {
+  readonly cursor?: string;
+  readonly partitions?: unknown;
+  readonly offset?: unknown;
+}
+
 /** Collects the caveats of one request for records. */
 export class RequestCaveats {
   readonly #topic: string;
@@ -22,10 +28,11 @@ export class RequestCaveats {
   #advice: QueryWarnings;
   #hints: readonly string[] = [];
 
-  constructor(topic: string, asked: AskedFilter & { readonly cursor?: string }) {
+  constructor(topic: string, asked: AskedFilter & Start) {
     this.#topic = topic;
     this.#input = inputOf(asked);
-    this.#isContinued = asked.cursor !== undefined;
+    // `chronik consume` continues in each partition by its offset.
+    this.#isContinued = asked.cursor !== undefined || (asked.partitions !== undefined && asked.offset !== undefined);
     this.#advice = this.#input === undefined ? { warnings: [] } : findWarnings(this.#input);
   }
 

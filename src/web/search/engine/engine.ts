@@ -145,6 +145,13 @@ export class SearchEngine {
     if (!signal.aborted) await advise?.(signal);
   }
 
+  /** Runs a search without its advice. */
+  async hasHit(services: WebServices, expression: string, body: object, signal: AbortSignal): Promise<boolean> {
+    const { running, startMs } = await this.prepare(services, expression, body);
+    await this.run({ running, startMs }, signal);
+    return running.findings().total > 0;
+  }
+
   /** Returns the response as JSON. */
   async answer(
     services: WebServices,

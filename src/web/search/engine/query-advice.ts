@@ -8,7 +8,7 @@ import { chosenTopics } from './topics.ts';
 
 /** The fields of each topic cost a read, so they are looked up only until all of the query's are known. */
 const TOPICS_AT_ONCE = 5;
-const SUBSTRING_TIMEOUT = '1s';
+const PROBE_TIMEOUT = '1s';
 
 /** Hints for mistakes that are visible in the texts of a search. */
 export function visibleHints(typed: readonly TypedQuery[]): (QueryHint | undefined)[] {
@@ -19,34 +19,47 @@ export function visibleHints(typed: readonly TypedQuery[]): (QueryHint | undefin
   });
 }
 
-/** For a query that has found nothing: a visible mistake, a query that finds its text within words, or an unknown field. */
+interface Prober extends Searcher {
+  hasHit(services: WebServices, topics: string, body: object, signal: AbortSignal): Promise<boolean>;
+}
+
+/**
+ * For a query that has found nothing: a visible mistake, a query that finds its text within words, or an unknown field.
+ * There is none if the query has hits outside the times, partitions or offsets to which its search was limited.
+ */
 export async function fruitlessHint(
-  engine: Searcher,
+  engine: Prober,
   services: WebServices,
   topics: readonly string[],
   text: string,
   signal: AbortSignal,
 ): Promise<QueryHint | undefined> {
-  const hint = await mistakeHint(engine, services, topics, text, signal);
-  if (hint?.fix !== undefined || topics.length === 0) return hint;
-  for (const query of substringQueries(text)) {
+  const finds = async (query: string): Promise<boolean> => {
     // The newest records come first, and the first hit ends the search.
     const body = {
       query: { chronik_query: { query } },
       size: 1,
       track_total_hits: false,
       _source: false,
-      timeout: SUBSTRING_TIMEOUT,
+      timeout: PROBE_TIMEOUT,
     };
     // Advice must not fail a search that has its result.
-    const answer = await engine.answer(services, topics.join(','), body, signal).catch(() => undefined);
-    if (answer === undefined || JSON.parse(answer).hits.hits.length === 0) continue;
+    return topics.length > 0 && (await engine.hasHit(services, topics.join(','), body, signal).catch(() => false));
+  };
+  const mistake = await mistakeHint(engine, services, topics, text, signal);
+  const hint = mistake?.fix === undefined ? ((await substringHint(text, finds)) ?? mistake) : mistake;
+  return hint === undefined || (await finds(text)) ? undefined : hint;
+}
+
+async function substringHint(text: string, finds: (query: string) => Promise<boolean>): Promise<QueryHint | undefined> {
+  for (const query of substringQueries(text)) {
+    if (!(await finds(query))) continue;
     return {
       text: 'Search compares whole words and keywords, and records have this text only within longer ones.',
       fix: { label: `Use ${query}`, text: query, kind: 'q' },
     };
   }
-  return hint;
+  return undefined;
 }
 
 async function mistakeHint(
