@@ -88,6 +88,7 @@ export class Replica implements Witness {
   private readonly proposals = new WeakSet<AppendWork>();
   private awaitsWrite = false;
   private proposedChangeIndex: Index = 0;
+  private waitingChanges = 0;
   private isFailed = false;
   private applyQueue: (readonly Entry[])[] = [];
   private isApplying = false;
@@ -132,9 +133,9 @@ export class Replica implements Witness {
     return this.isFailed || this.isCrashDue || failsNextSync || isFull;
   }
 
-  /** Whether only its core has a membership change that it proposed, because the storage is busy with an earlier write. */
+  /** Whether it has a membership change that no log has yet, because its process or its storage is busy. */
   get hasUnwrittenChange(): boolean {
-    return this.isRunning && this.proposedChangeIndex > this.handedOut.lastIndex;
+    return this.isRunning && (this.waitingChanges > 0 || this.proposedChangeIndex > this.handedOut.lastIndex);
   }
 
   /** An index at which its membership was in force already. */
@@ -336,7 +337,9 @@ export class Replica implements Witness {
   }
 
   change(change: ConfChange): void {
+    this.waitingChanges++;
     this.machine.run(() => {
+      this.waitingChanges--;
       this.call(() => {
         const result: ProposeResult = this.node.proposeConfChange(change);
         if (result.outcome === 'appended') this.proposedChangeIndex = result.index;
@@ -438,6 +441,7 @@ export class Replica implements Witness {
 
   private forgetLife(): void {
     this.proposedChangeIndex = 0;
+    this.waitingChanges = 0;
     this.core = undefined;
     this.storage = undefined;
     this.awaitsWrite = false;
